@@ -24,9 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code schism doctor}: what this machine can do. */
-@Command(
-        name = "doctor",
-        description = "Show what works on this machine, what does not, and how to fix it.")
+@Command(name = "doctor", description = "Show what works on this machine, what does not, and how to fix it.")
 final class DoctorCommand extends Subcommand {
     private static final int WIDTH = 80;
 

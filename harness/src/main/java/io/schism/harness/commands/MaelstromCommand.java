@@ -203,8 +203,7 @@ final class MaelstromCommand implements Runnable {
             if (ofMachines != null || ofJepsen) {
                 err().println("schism: options for remote machines have no effect here");
             }
-            return new RunSeries(out(), err(), false, count)
-                    .make(options(), words, seed != null, configuration -> {});
+            return new RunSeries(out(), err(), false, count).make(options(), words, seed != null, configuration -> {});
         }
 
         private RunOptions options() {

@@ -12,9 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code schism nightly merge}: one night out of the parts of several machines. */
-@Command(
-        name = "merge",
-        description = "Merge the parts of a night that several machines ran with --shard.")
+@Command(name = "merge", description = "Merge the parts of a night that several machines ran with --shard.")
 final class NightlyMergeCommand extends Subcommand {
     @Parameters(
             paramLabel = "DIR",

@@ -76,7 +76,8 @@ final class CustomFaults {
 
     private static boolean implemented(Cluster cluster, String method) {
         return Arrays.stream(cluster.getClass().getMethods())
-                .anyMatch(each -> each.getName().equals(method) && each.getDeclaringClass() != Cluster.class
+                .anyMatch(each -> each.getName().equals(method)
+                        && each.getDeclaringClass() != Cluster.class
                         && each.getDeclaringClass() != ProcessCluster.class);
     }
 

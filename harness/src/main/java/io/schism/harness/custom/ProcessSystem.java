@@ -144,9 +144,7 @@ final class ProcessSystem implements ClusterSystem {
         @Override
         public Optional<Digest> digest(long position) {
             ProcessCluster.Copy copy = copy();
-            return copy.position() == position
-                    ? Optional.of(new Digest(position, 0, copy.digest()))
-                    : Optional.empty();
+            return copy.position() == position ? Optional.of(new Digest(position, 0, copy.digest())) : Optional.empty();
         }
     }
 }

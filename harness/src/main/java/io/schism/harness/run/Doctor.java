@@ -83,8 +83,7 @@ public final class Doctor {
      * @param name the system's
      */
     public List<Finding> faults(String environment, String name) {
-        RunOptions run =
-                RunConfiguration.builder().environment(environment).system(name);
+        RunOptions run = RunConfiguration.builder().environment(environment).system(name);
         if (environment.equals("ssh")) {
             run.hosts(hosts);
         } else {

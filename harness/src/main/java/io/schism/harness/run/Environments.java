@@ -85,7 +85,8 @@ final class Environments {
                         : Optional.of(program -> images.built(system.recipe(Optional.of(program)))),
                 system.monotonicRefusal());
         return disks
-                ? DockerEnvironment.create(engine, options, known(disks(engine, configuration.members(), directory), system))
+                ? DockerEnvironment.create(
+                        engine, options, known(disks(engine, configuration.members(), directory), system))
                 : DockerEnvironment.create(engine, options);
     }
 

@@ -163,7 +163,9 @@ final class FaultPlanning {
 
     /** Lets one node after the other lag a little, where that is free: between processes, whose packets pass through here anyway. */
     @Nullable LaggingNode lag(Controls controls, Workload workload) {
-        return workload.seeksOldAnswers() && !configuration.inContainers() && controls.nodes().size() > 1
+        return workload.seeksOldAnswers()
+                        && !configuration.inContainers()
+                        && controls.nodes().size() > 1
                 ? LaggingNode.start(controls.network(), controls.nodes(), configuration.seed())
                 : null;
     }

@@ -76,8 +76,7 @@ public record RunConfiguration(
      */
     public RunConfiguration {
         if (!List.of("local", "docker", "ssh").contains(environment)) {
-            throw new IllegalArgumentException(
-                    "--env (" + environment + ") is not known; it is local, docker or ssh");
+            throw new IllegalArgumentException("--env (" + environment + ") is not known; it is local, docker or ssh");
         }
         hosts = List.copyOf(hosts);
         check(environment, hosts, nodes);

@@ -59,7 +59,11 @@ final class RunLog implements AutoCloseable {
         Clock clock = Clock.startingNow();
         try {
             return new RunLog(
-                    directory, info, Recorder.open(directory.historyFile(), clock), new JsonLines(directory.faultsFile()), clock);
+                    directory,
+                    info,
+                    Recorder.open(directory.historyFile(), clock),
+                    new JsonLines(directory.faultsFile()),
+                    clock);
         } catch (IOException e) {
             throw new EnvironmentException(
                     "cannot write " + directory.historyFile() + " (" + e.getMessage()

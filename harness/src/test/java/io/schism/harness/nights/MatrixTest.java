@@ -34,8 +34,8 @@ class MatrixTest {
                 """);
 
         assertThat(matrix.places())
-                .containsExactly(new Entry(
-                        "etcd", "local", List.of(), Optional.of("3.5"), Map.of("read", "serializable"), 2));
+                .containsExactly(
+                        new Entry("etcd", "local", List.of(), Optional.of("3.5"), Map.of("read", "serializable"), 2));
         assertThat(matrix.allows("partition:halves")).isTrue();
         assertThat(matrix.allows("kill:one")).isFalse();
         assertThat(matrix.workloads()).isEmpty();

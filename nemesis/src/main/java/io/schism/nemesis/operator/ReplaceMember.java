@@ -70,8 +70,7 @@ record ReplaceMember(Node node, Controls controls, MembershipControl membership)
                 node,
                 controls,
                 membership,
-                () -> MemberViews.proof(
-                        before, membership.views(), now -> now.contains(grown) && !now.contains(node)));
+                () -> MemberViews.proof(before, membership.views(), now -> now.contains(grown) && !now.contains(node)));
         return new Healing() {
             @Override
             public Proof prove() {

@@ -29,7 +29,9 @@ import java.util.Map;
  */
 @JsonPropertyOrder({"planned", "event"})
 public record FaultEvent(
-        @JsonUnwrapped @JsonIncludeProperties({"id", "fault", "variant"}) PlannedFault planned,
+        @JsonUnwrapped @JsonIncludeProperties({"id", "fault", "variant"})
+        PlannedFault planned,
+
         long time,
         String name,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> targets,

@@ -30,8 +30,13 @@ class LaggingNodeTest {
         Collection<Link> second = delayed.take();
         lagging.close();
 
-        assertThat(first).hasSize(2).extracting(Link::to).containsOnly(first.iterator().next().to());
-        assertThat(second).extracting(Link::to).doesNotContain(first.iterator().next().to());
+        assertThat(first)
+                .hasSize(2)
+                .extracting(Link::to)
+                .containsOnly(first.iterator().next().to());
+        assertThat(second)
+                .extracting(Link::to)
+                .doesNotContain(first.iterator().next().to());
         assertThat(inForce).hasValue(0);
     }
 

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param snapshots how many snapshots nodes installed, or null when nobody knows
  */
 public record Exposures(
-        RunInfo info, List<FaultWindow> faults, List<RoleChange> roles, @Nullable Long snapshots) implements Checker {
+        RunInfo info,
+        List<FaultWindow> faults,
+        List<RoleChange> roles,
+        @Nullable Long snapshots) implements Checker {
     private static final String NAME = "exposures";
     /** So many situations are named in a sentence. */
     private static final int NAMED = 3;
@@ -39,8 +42,7 @@ public record Exposures(
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Situations situations =
-                new Situations(new RunRecord(info, history, faults, null, List.of(), roles), snapshots);
+        Situations situations = new Situations(new RunRecord(info, history, faults, null, List.of(), roles), snapshots);
         Map<String, @Nullable Object> details = new LinkedHashMap<>(situations.counted());
         return CheckResult.of(NAME, Verdict.VALID, sentence(details), details);
     }

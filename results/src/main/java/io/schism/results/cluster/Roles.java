@@ -83,7 +83,8 @@ final class Roles {
     /** The first leader of a later term than this one's, unless the cluster was restored in between: then the terms say nothing of who came later. */
     Optional<Reign> firstAfter(Span old) {
         return reigns().stream()
-                .filter(reign -> reign.span().term() > old.term() && !restores.during(
+                .filter(reign -> reign.span().term() > old.term()
+                        && !restores.during(
                                 Math.min(old.from(), reign.span().from()),
                                 Math.max(old.from(), reign.span().from())))
                 .findFirst();

@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -31,8 +30,19 @@ final class Situations {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final Set<String> READS = Set.of("read", "get", "list", "poll");
     private static final Set<String> WRITES = Set.of(
-            "write", "cas", "put", "delete", "add", "append", "transfer", "enqueue", "dequeue", "create", "update",
-            "grant", "revoke");
+            "write",
+            "cas",
+            "put",
+            "delete",
+            "add",
+            "append",
+            "transfer",
+            "enqueue",
+            "dequeue",
+            "create",
+            "update",
+            "grant",
+            "revoke");
 
     private final RunRecord run;
     private final @Nullable Long snapshots;
@@ -49,7 +59,8 @@ final class Situations {
     Situations(RunRecord run, @Nullable Long snapshots) {
         this.run = run;
         this.snapshots = snapshots;
-        this.begun = run.faults().stream().filter(fault -> fault.begun() != null).toList();
+        this.begun =
+                run.faults().stream().filter(fault -> fault.begun() != null).toList();
         this.faults = begun.stream().filter(FaultWindow::proven).toList();
         this.calls = RecordedCall.of(run.history());
         long end = run.history().size() == 0
@@ -82,22 +93,30 @@ final class Situations {
         counted.put("resumptions of a watch after a gap", seen(nodes, this::watchesResumed));
         counted.put("changes of members", times(fault -> fault.fault().equals("membership")));
         counted.put("changes of leader", seen(leaders, () -> changes().size()));
-        counted.put("leaders deposed without knowing it", seen(leaders, () -> deposed().size()));
+        counted.put(
+                "leaders deposed without knowing it",
+                seen(leaders, () -> deposed().size()));
         counted.put(
                 "answers in the second after a restart",
                 seen(nodes, () -> answersAfter(fault -> !Roles.pauses(fault))));
         counted.put("answers in the second after a pause", seen(nodes, () -> answersAfter(Roles::pauses)));
         counted.put("stops of all nodes at once", times(this::stopsAll));
         counted.put("writes sent while most nodes were down", writesWithoutMajority());
-        counted.put("writes without a known outcome", writes.stream()
-                .filter(write -> write.outcome() == Operation.Type.INFO)
-                .count());
-        counted.put("compactions", calls.stream()
-                .filter(call -> call.invocation().f().equals("compact") && call.outcome() == Operation.Type.OK)
-                .count());
+        counted.put(
+                "writes without a known outcome",
+                writes.stream()
+                        .filter(write -> write.outcome() == Operation.Type.INFO)
+                        .count());
+        counted.put(
+                "compactions",
+                calls.stream()
+                        .filter(call -> call.invocation().f().equals("compact") && call.outcome() == Operation.Type.OK)
+                        .count());
         counted.put("clocks set wrong", times(fault -> fault.fault().equals("clock")));
-        counted.put("disks that failed or were slow", times(fault -> fault.fault().equals("disk")));
-        counted.put("disturbances of single packets", times(fault -> fault.fault().equals("packet")));
+        counted.put(
+                "disks that failed or were slow", times(fault -> fault.fault().equals("disk")));
+        counted.put(
+                "disturbances of single packets", times(fault -> fault.fault().equals("packet")));
         counted.put("nodes that lost all data", times(fault -> fault.fault().equals("wipe")));
         counted.put("changes of version", times(fault -> fault.fault().equals("upgrade")));
         counted.put("restorations from a snapshot", times(fault -> fault.fault().equals("restore")));
@@ -174,8 +193,7 @@ final class Situations {
         return new Led(
                 reign,
                 Math.min(span.to(), death),
-                death > span.to()
-                        && roles.of(reign.node()).stream().anyMatch(next -> next.since() == span.to()));
+                death > span.to() && roles.of(reign.node()).stream().anyMatch(next -> next.since() == span.to()));
     }
 
     /** From the end of one leader to the beginning of the next. */
@@ -230,8 +248,8 @@ final class Situations {
     private boolean cutOff(RecordedCall call) {
         Link link = new Link(Node.CLIENTS, new Node(nodeOf(call)));
         return begun.stream()
-                .anyMatch(fault ->
-                        fault.cut().contains(link) && inForce(fault, call.invocation().time()));
+                .anyMatch(fault -> fault.cut().contains(link)
+                        && inForce(fault, call.invocation().time()));
     }
 
     private long writesAtChangeOfLeader() {
@@ -258,8 +276,8 @@ final class Situations {
                     continue;
                 }
                 long newer = writes.stream()
-                        .filter(write -> write.invocation().time() > Facts.begun(fault)
-                                && write.outcome() == Operation.Type.OK)
+                        .filter(write ->
+                                write.invocation().time() > Facts.begun(fault) && write.outcome() == Operation.Type.OK)
                         .mapToLong(Situations::end)
                         .min()
                         .orElse(Long.MAX_VALUE);
@@ -321,7 +339,8 @@ final class Situations {
         Set<Integer> interrupted = new HashSet<>();
         long resumed = 0;
         for (RecordedCall call : calls) {
-            if (!call.invocation().f().equals("changes") && !call.invocation().f().equals("watch")) {
+            if (!call.invocation().f().equals("changes")
+                    && !call.invocation().f().equals("watch")) {
                 continue;
             }
             int thread = call.invocation().process() % Math.max(1, run.info().concurrency());

@@ -140,7 +140,9 @@ public record NightRun(
         });
         Exposures.counted(result)
                 .forEach((situation, times) -> put(
-                        figures, EXPOSED + situation, times instanceof Number many ? (Double) many.doubleValue() : null));
+                        figures,
+                        EXPOSED + situation,
+                        times instanceof Number many ? (Double) many.doubleValue() : null));
         return figures;
     }
 

@@ -1,6 +1,5 @@
 package io.schism.results.store;
 
-import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.target.Link;
 import io.schism.results.FaultWindow;
 import java.nio.file.Path;

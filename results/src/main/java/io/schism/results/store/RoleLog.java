@@ -27,6 +27,7 @@ public final class RoleLog implements AutoCloseable {
             String node,
             @Nullable Role role,
             long term,
+
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long snapshots) {}
 
     private final JsonLines lines;

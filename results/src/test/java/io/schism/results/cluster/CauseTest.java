@@ -120,8 +120,7 @@ class CauseTest {
         assertThat(cause("nonlinearizable", STALE, Map.of())).contains("n1 led term 5 from 3.0 s");
 
         for (String phase : List.of("begun", "healed")) {
-            operations.add(operation(
-                    Operation.NEMESIS, 12.5, Type.INFO, "restore", Map.of("id", 1L, "phase", phase)));
+            operations.add(operation(Operation.NEMESIS, 12.5, Type.INFO, "restore", Map.of("id", 1L, "phase", phase)));
         }
 
         assertThat(cause("nonlinearizable", STALE, Map.of())).isEmpty();

@@ -196,7 +196,9 @@ class ExposuresTest {
 
     @Test
     void neverSaysNeverOfWhatItCannotSee() {
-        assertThat(check().reason()).contains("cannot be seen: reads at a deposed leader").contains("snapshots");
+        assertThat(check().reason())
+                .contains("cannot be seen: reads at a deposed leader")
+                .contains("snapshots");
 
         snapshots = 0L;
         leaderIsDeposed();

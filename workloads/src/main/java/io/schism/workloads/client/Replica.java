@@ -53,7 +53,15 @@ public interface Replica {
         /** Of a node that tells nothing but how far its copy is. */
         public static Standing ofCopy(String node, long position) {
             return new Standing(
-                    node, false, false, 0, Optional.empty(), Optional.empty(), Observation.Standing.UNTOLD, position, position);
+                    node,
+                    false,
+                    false,
+                    0,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Observation.Standing.UNTOLD,
+                    position,
+                    position);
         }
     }
 

@@ -140,9 +140,7 @@ final class StoreGenerator implements Generator {
         if (herd.fresh() != 0) {
             return new Put("held" + node + "." + herd.fresh(), "v" + after.values++, herd.fresh(), false);
         }
-        return herd.leases().length < herd()
-                ? new Grant(sizes.leaseSeconds())
-                : new Renew(herd.leases()[herd.next()]);
+        return herd.leases().length < herd() ? new Grant(sizes.leaseSeconds()) : new Renew(herd.leases()[herd.next()]);
     }
 
     /**

@@ -122,7 +122,8 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     public Optional<String> refusal(Damage damage) {
         return refusal.isPresent() || !files.of(damage.part()).isEmpty()
                 ? refusal
-                : Optional.of("the system does not say which files are its " + (damage.part() == Damage.Part.WAL ? "log" : "snapshots")
+                : Optional.of("the system does not say which files are its "
+                        + (damage.part() == Damage.Part.WAL ? "log" : "snapshots")
                         + "; implement logFiles and snapshotFiles of ProcessCluster");
     }
 

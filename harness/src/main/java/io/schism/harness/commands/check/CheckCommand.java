@@ -135,9 +135,7 @@ public final class CheckCommand extends Subcommand {
         refuseWrongUsage();
         Budget allowed = Budget.ofDefaults().withTime(budget).withThreads(threads);
         PrintWriter out = out();
-        CheckOutput output = json
-                ? new CheckOutput.Json(out)
-                : new CheckOutput.Text(out, err());
+        CheckOutput output = json ? new CheckOutput.Json(out) : new CheckOutput.Text(out, err());
         HistoryOptions reading = HistoryOptions.ofDefaults().withIndependentTuples(independent);
         List<Task> tasks = new ArrayList<>();
         for (Path path : paths) {

@@ -58,8 +58,8 @@ public final class ReplicaWatch implements AutoCloseable {
     private ReplicaWatch(TestedSystem system, Environment environment, LongSupplier nanos, JsonLines log) {
         this.nodes = environment.nodes();
         this.log = log;
-        nodes.forEach(node -> watches.put(
-                node, new NodeWatch(node, system.look(environment, node, DEADLINE), nanos, this::note)));
+        nodes.forEach(node ->
+                watches.put(node, new NodeWatch(node, system.look(environment, node, DEADLINE), nanos, this::note)));
     }
 
     /**
@@ -214,7 +214,9 @@ public final class ReplicaWatch implements AutoCloseable {
             try {
                 Standing last = replica.standing();
                 note(last, asked, atRest);
-                for (int i = 1; i < ANSWERS_IN_A_ROW && last.commitIndex() >= 0 && last.appliedIndex() > last.commitIndex(); i++) {
+                for (int i = 1;
+                        i < ANSWERS_IN_A_ROW && last.commitIndex() >= 0 && last.appliedIndex() > last.commitIndex();
+                        i++) {
                     asked = nanos.getAsLong();
                     last = replica.standing();
                     note(last, asked, atRest);

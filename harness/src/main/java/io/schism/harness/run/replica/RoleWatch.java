@@ -47,6 +47,7 @@ public final class RoleWatch implements AutoCloseable {
     private final List<Tail> tails = new ArrayList<>();
     /** By node: how many it has installed. */
     private final Map<String, Long> snapshots = new ConcurrentSkipListMap<>();
+
     private final CountDownLatch over = new CountDownLatch(1);
     private final Thread reader = DaemonThread.of("schism-roles", this::read);
 

@@ -43,8 +43,7 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
      *
      * @param channels opens a channel to a node, with this deadline for every call
      */
-    public OperatorClient(
-            Environment environment, BiFunction<Node, Duration, C> channels, QuorumFinder<C> quorum) {
+    public OperatorClient(Environment environment, BiFunction<Node, Duration, C> channels, QuorumFinder<C> quorum) {
         this.environment = environment;
         this.channels = channels;
         this.quorum = quorum;

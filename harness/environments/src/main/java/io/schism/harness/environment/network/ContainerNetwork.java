@@ -38,11 +38,7 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
      * @param parallel runs the commands of several containers side by side
      */
     public ContainerNetwork(
-            List<Node> nodes,
-            Function<Node, ? extends Machine> pod,
-            String gateway,
-            String shaper,
-            Executor parallel) {
+            List<Node> nodes, Function<Node, ? extends Machine> pod, String gateway, String shaper, Executor parallel) {
         Machines pods = new Machines(
                 nodes,
                 node -> pod.apply(node).address(),

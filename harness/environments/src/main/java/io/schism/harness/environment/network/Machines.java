@@ -80,8 +80,7 @@ final class Machines {
             boolean toClients = link.to().equals(Node.CLIENTS);
             Node where = toClients ? link.from() : link.to();
             Node other = toClients ? link.to() : link.from();
-            ends.computeIfAbsent(where, node -> new ArrayList<>())
-                    .add(new End(toClients, other, address(other)));
+            ends.computeIfAbsent(where, node -> new ArrayList<>()).add(new End(toClients, other, address(other)));
         }
         return ends;
     }

@@ -39,8 +39,7 @@ final class PacketFilter {
      *
      * @param packets tells the packets from, or to, an end: conditions of which a packet fulfils one at most
      */
-    PacketFilter(
-            Function<Node, ? extends Machine> machine, Machines machines, Function<End, List<String>> packets) {
+    PacketFilter(Function<Node, ? extends Machine> machine, Machines machines, Function<End, List<String>> packets) {
         this.machine = machine;
         this.machines = machines;
         this.packets = packets;

@@ -29,8 +29,7 @@ public final class SshNetwork implements NetworkControl {
      * @param probePort a port of the run on which nothing listens
      * @param parallel runs the commands of several machines side by side
      */
-    public SshNetwork(
-            List<Node> nodes, Function<Node, ? extends Machine> machine, int probePort, Executor parallel) {
+    public SshNetwork(List<Node> nodes, Function<Node, ? extends Machine> machine, int probePort, Executor parallel) {
         Machines machines = new Machines(
                 nodes,
                 node -> machine.apply(node).address(),

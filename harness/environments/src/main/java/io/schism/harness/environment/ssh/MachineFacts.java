@@ -62,8 +62,8 @@ final class MachineFacts {
             refusals.add("the harness runs on this machine; name only others, or take --env local");
         }
         if (all("consent").isEmpty()) {
-            refusals.add("nobody has said that it may be broken; if it may: ssh " + host
-                    + " 'sudo mkdir -p " + FOLDER + " && sudo touch " + FOLDER + "/may-break'");
+            refusals.add("nobody has said that it may be broken; if it may: ssh " + host + " 'sudo mkdir -p " + FOLDER
+                    + " && sudo touch " + FOLDER + "/may-break'");
         }
         user().ifPresent(run -> refusals.add("run " + run + " uses it; wait for its end"));
         if (!all("lacks").isEmpty()) {

@@ -72,9 +72,11 @@ final class SshGroups {
     /** Of the first machine that refuses. */
     private Optional<String> refusal(Function<ControlGroups, Optional<String>> question) {
         return machines.entrySet().stream()
-                .flatMap(each -> question.apply(of(each.getKey()))
-                        .map(why -> each.getValue().host() + ": " + why)
-                        .stream())
+                .flatMap(each ->
+                        question
+                                .apply(of(each.getKey()))
+                                .map(why -> each.getValue().host() + ": " + why)
+                                .stream())
                 .findFirst();
     }
 

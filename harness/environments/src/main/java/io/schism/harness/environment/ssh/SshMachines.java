@@ -77,8 +77,7 @@ final class SshMachines implements AutoCloseable {
         List<String> refusals = new ArrayList<>(machine.facts().refusals());
         all().stream()
                 .takeWhile(other -> other != machine)
-                .filter(other ->
-                        other.facts().identity().equals(machine.facts().identity()))
+                .filter(other -> other.facts().identity().equals(machine.facts().identity()))
                 .findFirst()
                 .ifPresent(other -> refusals.add("it is the same machine as " + other.host() + "; name each once"));
         return refusals;

@@ -113,7 +113,8 @@ final class SshProcesses implements ProcessControl {
     /** How machine.sh starts a program in this root folder. */
     private static Object[] words(String way, String root, Launch here) {
         Launch there = LocalImages.inImage(here);
-        List<Object> words = new ArrayList<>(List.of(way, root, there.environment().size()));
+        List<Object> words =
+                new ArrayList<>(List.of(way, root, there.environment().size()));
         there.environment().forEach((name, value) -> words.add(name + "=" + value));
         words.addAll(there.command());
         return words.toArray();

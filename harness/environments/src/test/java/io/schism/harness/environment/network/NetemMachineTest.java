@@ -58,8 +58,8 @@ class NetemMachineTest {
     }
 
     private static NetemLinks links(VirtualMachine machine) {
-        return new NetemLinks(
-                new Machines(NODES, node -> "10.0.0." + node.name().substring(1), machine, "10.0.0.254", Runnable::run));
+        return new NetemLinks(new Machines(
+                NODES, node -> "10.0.0." + node.name().substring(1), machine, "10.0.0.254", Runnable::run));
     }
 
     @AfterAll

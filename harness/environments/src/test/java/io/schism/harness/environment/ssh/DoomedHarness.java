@@ -34,8 +34,7 @@ final class DoomedHarness {
 
     public static void main(String[] arguments) throws InterruptedException {
         SshEnvironment environment = SshEnvironment.create(sleepers(List.of("m1", "m2"), Path.of(arguments[0])));
-        boolean freezes =
-                environment.freezer().orElseThrow().refusal().isEmpty();
+        boolean freezes = environment.freezer().orElseThrow().refusal().isEmpty();
         environment.prepare(freezes ? Set.of(Control.LINKS, Control.FREEZER) : Set.of(Control.LINKS));
         environment.start((site, all) -> sleep());
         if (freezes) {

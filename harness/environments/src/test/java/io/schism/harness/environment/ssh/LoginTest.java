@@ -25,8 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 final class LoginTest {
     /** Two users; the shell of both takes nothing but plain words, and sudo asks the second one for a password. */
-    private static final String USERS =
-            """
+    private static final String USERS = """
             cd /run
             printf '#!/bin/bash\\n[[ $2 == *[^a-z\\ -]* ]] && exit 9\\nexec $2\\n' >shell
             chmod 755 shell
@@ -70,8 +69,8 @@ final class LoginTest {
                 "Host behind\n  HostName " + address + "\n  ProxyJump m1\n",
                 StandardOpenOption.APPEND);
         List<String> hosts = List.of("ada@m1", "ada@behind");
-        try (SshEnvironment environment = SshEnvironment.create(
-                new SshProgram(machines.ssh()), DoomedHarness.sleepers(hosts, logs))) {
+        try (SshEnvironment environment =
+                SshEnvironment.create(new SshProgram(machines.ssh()), DoomedHarness.sleepers(hosts, logs))) {
             environment.start((site, all) -> DoomedHarness.sleep());
             List<Link> link = List.of(new Link("n1", "n2"));
             try (Imposed cut = environment.network().impose(new LinkImpairment.Drop(), link)) {
@@ -100,7 +99,9 @@ final class LoginTest {
         assertThat(findings).extracting(Finding::works).containsExactly(true, false, false, false, false);
         assertThat(findings.get(1).words()).startsWith("sudo wants a password; allow");
         assertThat(findings.get(2).words()).startsWith("no key lets you in without a password");
-        assertThat(findings.get(3).words()).startsWith("its host key is not the known one").endsWith("ssh-keygen -R m2");
+        assertThat(findings.get(3).words())
+                .startsWith("its host key is not the known one")
+                .endsWith("ssh-keygen -R m2");
         assertThat(findings.get(4).words()).startsWith("its host key is not known; log in once by hand");
     }
 }

@@ -68,7 +68,9 @@ final class SshEnvironmentTest {
             try (Imposed cut =
                     environment.network().impose(new LinkImpairment.Drop(), List.of(new Link(Node.CLIENTS, N2)))) {
                 assertThat(answered(environment)).as("peers").isEqualTo(1);
-                assertThat(environment.processes().state(N2)).as("we still get there").isEqualTo(State.RUNNING);
+                assertThat(environment.processes().state(N2))
+                        .as("we still get there")
+                        .isEqualTo(State.RUNNING);
                 assertThat(cut.affected()).isZero();
             }
         }

@@ -35,12 +35,12 @@ public final class TestMachines implements AutoCloseable {
         try (InputStream in = TestMachines.class.getResourceAsStream("machines.sh")) {
             Files.copy(in, file);
         }
-        ProcessBuilder builder = new ProcessBuilder(
-                "bash", file.toString(), folder.toString(), Integer.toString(number), kind);
+        ProcessBuilder builder =
+                new ProcessBuilder("bash", file.toString(), folder.toString(), Integer.toString(number), kind);
         builder.environment().putAll(variables);
         script = builder.redirectError(folder.resolve("errors").toFile()).start();
-        String answer = new BufferedReader(new InputStreamReader(script.getInputStream(), StandardCharsets.UTF_8))
-                .readLine();
+        String answer =
+                new BufferedReader(new InputStreamReader(script.getInputStream(), StandardCharsets.UTF_8)).readLine();
         assertThat(answer).as(Files.readString(folder.resolve("errors"))).isEqualTo("ready");
     }
 
@@ -81,7 +81,9 @@ public final class TestMachines implements AutoCloseable {
 
     /** All that a run may have changed on a machine. */
     public String traces(String machine) throws IOException, InterruptedException {
-        return run(machine, "nft list ruleset; ls -A /var/lib/schism; ip -o link; tc qdisc;"
+        return run(
+                machine,
+                "nft list ruleset; ls -A /var/lib/schism; ip -o link; tc qdisc;"
                         + " find /sys/fs/cgroup -maxdepth 3 -name schism-test-n" + machine.substring(1));
     }
 

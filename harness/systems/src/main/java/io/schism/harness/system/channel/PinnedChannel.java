@@ -154,9 +154,8 @@ public final class PinnedChannel implements OperatorClient.Connection {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             connection.doubt();
         }
-        Kind kind = !departure.possible()
-                ? Kind.NOT_SENT
-                : calls.isCancelled() ? Kind.UNAVAILABLE : errors.apply(status);
+        Kind kind =
+                !departure.possible() ? Kind.NOT_SENT : calls.isCancelled() ? Kind.UNAVAILABLE : errors.apply(status);
         return new StoreException(kind, describe(status), cause);
     }
 
@@ -185,7 +184,11 @@ public final class PinnedChannel implements OperatorClient.Connection {
         try {
             ClientCall<Q, A> call = ClientInterceptors.intercept(
                             channel, MetadataUtils.newAttachHeadersInterceptor(sent))
-                    .newCall(method, CallOptions.DEFAULT.withStreamTracerFactory(departure).withExecutor(Runnable::run));
+                    .newCall(
+                            method,
+                            CallOptions.DEFAULT
+                                    .withStreamTracerFactory(departure)
+                                    .withExecutor(Runnable::run));
             return (ClientCallStreamObserver<Q>)
                     ClientCalls.asyncBidiStreamingCall(call, observer(departure, onMessage, onEnd));
         } finally {
@@ -193,8 +196,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
         }
     }
 
-    private <A> StreamObserver<A> observer(
-            Departure departure, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
+    private <A> StreamObserver<A> observer(Departure departure, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
         return new StreamObserver<A>() {
             @Override
             public void onNext(A message) {

@@ -174,7 +174,10 @@ class PinnedChannelTest {
             PinnedChannel closing = PinnedChannel.open(address, LONG, PinnedChannel::transportError);
             CompletableFuture<Kind> ended = CompletableFuture.supplyAsync(() -> put(closing));
             CompletableFuture<Kind> waiting = CompletableFuture.supplyAsync(() -> put(patient));
-            Await.until("both calls are at the server", LONG, () -> Optional.of(received).filter(n -> n.get() == 2));
+            Await.until(
+                    "both calls are at the server",
+                    LONG,
+                    () -> Optional.of(received).filter(n -> n.get() == 2));
 
             closing.close();
 

@@ -156,8 +156,8 @@ final class LocalServer {
     CompletableFuture<Reply> change(Request.ChangeMembers change) throws IOException {
         List<RaftPeer> now = List.copyOf(configuration().getCurrentPeers());
         List<RaftPeer> wanted = new ArrayList<>(now);
-        wanted.removeIf(peer -> List.of(change.joins(), change.leaves())
-                .contains(peer.getId().toString()));
+        wanted.removeIf(peer ->
+                List.of(change.joins(), change.leaves()).contains(peer.getId().toString()));
         if (!change.joins().isEmpty()) {
             wanted.add(RaftPeer.newBuilder()
                     .setId(change.joins())
