@@ -136,6 +136,9 @@ public abstract class OperatorContract {
                 .orElseThrow();
 
         Await.until(next + " leads", START, () -> {
+            // Ratis learns how far a follower is only from answers to new entries. If the last answer was lost, an idle
+            // leader never takes that follower for up to date.
+            put("busy", "1");
             try {
                 admin.transferLeadership(next);
             } catch (FaultException refused) {
