@@ -65,7 +65,7 @@ class ProcessOperatorTest {
         });
         Provisioning provisioning = answering(
                 Provisioning.class,
-                (proxy, method, arguments) -> method.getName().equals("addNode") ? sites.get(3) : null);
+                (proxy, method, arguments) -> method.getName().equals("addNode") ? sites.get(3) : Optional.empty());
         environment = answering(Environment.class, (proxy, method, arguments) -> switch (method.getName()) {
             case "nodes" -> sites.subList(0, 3).stream().map(Site::node).toList();
             case "sites" -> sites.subList(0, 3);

@@ -105,8 +105,10 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
 
     @Override
     public synchronized Node replace(Node member) {
-        remove(member);
-        return grow();
+        // One step: a quorum that is lost in between must not leave it half done.
+        Node fresh = grow();
+        members.remove(member);
+        return fresh;
     }
 
     @Override
