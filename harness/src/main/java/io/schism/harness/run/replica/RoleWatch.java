@@ -97,9 +97,12 @@ public final class RoleWatch implements AutoCloseable {
         }
     }
 
-    /** Reads what is left, then closes the files. */
+    /** Reads what is left, then closes the files. Calling it again does nothing. */
     @Override
     public void close() {
+        if (over.getCount() == 0) {
+            return;
+        }
         over.countDown();
         try {
             reader.join(PATIENCE_MS);
