@@ -27,9 +27,9 @@ import java.util.Map;
  * @param targets the nodes hit
  * @param what what happened
  */
-@JsonPropertyOrder({"planned", "event"})
+@JsonPropertyOrder({"id", "event", "time", "planned"})
 public record FaultEvent(
-        @JsonUnwrapped @JsonIncludeProperties({"id", "fault", "variant"})
+        @JsonUnwrapped @JsonIncludeProperties({"fault", "variant"})
         PlannedFault planned,
 
         long time,
@@ -38,6 +38,12 @@ public record FaultEvent(
         @JsonUnwrapped What what) {
     public FaultEvent {
         targets = List.copyOf(targets);
+    }
+
+    /** The number of the fault in its plan. Lines begin with it and the event, which scripts search for. */
+    @JsonProperty
+    public int id() {
+        return planned.id();
     }
 
     /** What happened in one word: {@code begun}. */
@@ -49,7 +55,7 @@ public record FaultEvent(
     /** What can happen to a planned fault. */
     public sealed interface What permits Planned, Skipped, Begun, Evidence, Healed, Problem {}
 
-    /** It is in the plan; comes once for every fault, before the run begins. */
+    /** It is in the plan; comes once for every fault, before the run begins, or when it is aimed. */
     public record Planned(
             Duration at,
             Duration hold,
