@@ -215,7 +215,7 @@ public final class NightReport {
     /** Runs without a decision, by reason. */
     record Doubt(String reason, long times, String place, String report) {}
 
-    private List<Doubt> doubts() {
+    List<Doubt> doubts() {
         // Numbers differ from run to run where the reason is the same.
         Function<NightRun, String> sort = run -> run.reason().replaceAll("\\d[\\d.,]*", "#");
         Map<String, List<NightRun>> groups =

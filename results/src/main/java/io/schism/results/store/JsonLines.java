@@ -57,7 +57,7 @@ public final class JsonLines implements Closeable {
     private static boolean endsLine(Path file) throws IOException {
         try (SeekableByteChannel channel = Files.newByteChannel(file)) {
             ByteBuffer last = ByteBuffer.allocate(1);
-            return channel.size() == 0 || channel.position(channel.size() - 1).read(last) == 1 && last.get(0) == '\n';
+            return channel.size() == 0 || (channel.position(channel.size() - 1).read(last) == 1 && last.get(0) == '\n');
         }
     }
 

@@ -46,7 +46,8 @@ public abstract class ProgramSession implements AutoCloseable {
 
     /** Called by one thread with what the program has printed. */
     protected final void printed(String text) {
-        for (char c : text.toCharArray()) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
             if (c == '\n') {
                 lines.add(partial.toString());
                 partial.setLength(0);
