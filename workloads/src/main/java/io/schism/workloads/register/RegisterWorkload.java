@@ -23,7 +23,7 @@ import java.util.SplittableRandom;
 
 /** Reads, writes and compare-and-sets on many independent registers, each of which must be linearizable. */
 public final class RegisterWorkload implements SessionWorkload {
-    private static final String READ = "read";
+    static final String READ = "read";
     private static final String WRITE = "write";
     private static final String CAS = "cas";
 
@@ -42,7 +42,8 @@ public final class RegisterWorkload implements SessionWorkload {
         return new Description(
                 "read, write and compare-and-set many registers",
                 "each register is linearizable",
-                "Each key is read and written through every node. At the end every key is read from every node",
+                "Each key is read and written through every node. A node that answers again after an outage is asked for the keys it had before."
+                        + " At the end every key is read from every node",
                 "stale reads, lost writes, split brain, writes that take effect although they failed",
                 "errors that involve several keys; use a workload with transactions",
                 "deletions, reads of several keys, old revisions, leases, watches");
@@ -66,8 +67,8 @@ public final class RegisterWorkload implements SessionWorkload {
     @Override
     public Generator generator(WorkloadOptions options) {
         int threads = options.threadsPerKey();
-        return Generators.perKey(
-                threads, Long.MAX_VALUE, number -> number, key -> oneKey(options, threads, (Long) key));
+        return new ReadsAfterOutage(Generators.perKey(
+                threads, Long.MAX_VALUE, number -> number, key -> oneKey(options, threads, (Long) key)));
     }
 
     /**

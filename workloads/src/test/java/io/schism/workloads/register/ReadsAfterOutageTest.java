@@ -1,0 +1,49 @@
+package io.schism.workloads.register;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.checkers.history.Operation;
+import io.schism.workloads.generate.Context;
+import io.schism.workloads.generate.Generator;
+import io.schism.workloads.generate.Generators;
+import io.schism.workloads.generate.Task;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class ReadsAfterOutageTest {
+    @Test
+    void asksForTheLastKeyBeforeAnOutageOnceTheNodeAnswersAgain() {
+        assertThat(keys("++--+++")).containsExactly(0L, 1L, 2L, 3L, 4L, 1L, 6L);
+    }
+
+    @Test
+    void asksAgainWhenThatReadIsNotAnswered() {
+        assertThat(keys("+-+-++")).containsExactly(0L, 1L, 2L, 0L, 4L, 0L);
+    }
+
+    @Test
+    void changesNothingWithoutAnOutage() {
+        assertThat(keys("++++")).containsExactly(0L, 1L, 2L, 3L);
+    }
+
+    /** What one thread reads when each key lives for one read; {@code +} is an answer, {@code -} none. */
+    private static List<Object> keys(String answers) {
+        Generator generator = new ReadsAfterOutage(Generators.perKey(
+                1,
+                Long.MAX_VALUE,
+                number -> number,
+                key -> Generators.limit(1, Generators.always(Task.of("read", null)))));
+        Context context = Context.of(1, 1);
+        List<Object> keys = new ArrayList<>();
+        for (int i = 0; i < answers.length(); i++) {
+            Generator.Emit emit = (Generator.Emit) generator.next(context);
+            Object key = Objects.requireNonNull(emit.operation().key());
+            keys.add(key);
+            Operation.Type end = answers.charAt(i) == '+' ? Operation.Type.OK : Operation.Type.FAIL;
+            generator = emit.rest().update(context, new Operation(i, i, 0, end, "read", key, null, null));
+        }
+        return keys;
+    }
+}
