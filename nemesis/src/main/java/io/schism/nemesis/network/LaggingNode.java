@@ -24,7 +24,10 @@ public final class LaggingNode implements AutoCloseable {
     /** How much later, in milliseconds. The longer ones are for busy machines, where a request needs some time to reach the next node. */
     private static final int[] LAGS = {30, 250, 100};
 
-    private static final Duration TURN = Duration.ofSeconds(1);
+    private static final Duration TURN = Duration.ofMillis(250);
+
+    /** Clients wait while the leader lags, so most of the time nobody does. */
+    private static final Duration BETWEEN_TURNS = Duration.ofMillis(1000);
 
     private final NetworkControl network;
     private final List<Node> nodes;
@@ -60,16 +63,17 @@ public final class LaggingNode implements AutoCloseable {
                     .map(other -> new Link(other, node))
                     .toList();
             try (Imposed late = network.impose(new Delay(lag, Duration.ZERO, 0), links)) {
-                await();
+                await(TURN);
             } catch (FaultException busy) {
-                await(); // the next node may do
+                // The next node may do.
             }
+            await(BETWEEN_TURNS);
         }
     }
 
-    private void await() {
+    private void await(Duration time) {
         try {
-            var unused = over.await(TURN.toNanos(), TimeUnit.NANOSECONDS);
+            var unused = over.await(time.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             over.countDown();
         }
