@@ -1,15 +1,20 @@
 package io.schism.results.cluster;
 
+import io.schism.checkers.history.Operation;
 import io.schism.nemesis.target.Link;
 import io.schism.results.FaultWindow;
 import io.schism.results.cluster.Cause.Rule;
 import io.schism.results.cluster.Roles.Reign;
 import io.schism.results.figures.RecordedCall;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Why a lease ended although it was renewed in time. */
 final class EndedLease {
@@ -29,11 +34,8 @@ final class EndedLease {
      * clock of the old leader, who knew of no renewal.
      */
     Optional<Cause> endedByOldLeader() {
-        Optional<RecordedCall> renewal = facts.contradiction().calls().stream()
-                .filter(call ->
-                        Set.of("keep-alive", "grant").contains(call.invocation().f()))
-                .max(Comparator.comparingLong(Contradiction::end));
-        if (!facts.contradiction().title().equals("died-early") || renewal.isEmpty()) {
+        Optional<RecordedCall> renewal = renewals().max(Comparator.comparingLong(Contradiction::end));
+        if (renewal.isEmpty()) {
             return Optional.empty();
         }
         return facts.roles().reigns().stream()
@@ -44,6 +46,36 @@ final class EndedLease {
                         .flatMap(next -> cause(old, next, renewal.get()))
                         .stream())
                 .max(Comparator.comparingLong(Cause::from));
+    }
+
+    /** What promised that the lease lives. The checker of leases shows these calls; that of whole stores shows only a write under the lease. */
+    private Stream<RecordedCall> renewals() {
+        List<RecordedCall> shown = facts.contradiction().calls();
+        if (facts.contradiction().title().equals("died-early")) {
+            return shown.stream().filter(EndedLease::renews);
+        }
+        if (!facts.contradiction().title().equals("lease-ended-early")) {
+            return Stream.empty();
+        }
+        List<Object> leases = shown.stream()
+                .flatMap(call -> lease(call.invocation()).stream())
+                .toList();
+        return RecordedCall.of(facts.run().history()).stream()
+                .filter(call -> renews(call)
+                        && call.outcome() == Operation.Type.OK
+                        && Contradiction.end(call) < Contradiction.end(wrong))
+                .filter(call ->
+                        lease(call.completion()).filter(leases::contains).isPresent());
+    }
+
+    private static boolean renews(RecordedCall call) {
+        return Set.of("keep-alive", "renew", "grant").contains(call.invocation().f());
+    }
+
+    private static Optional<Object> lease(@Nullable Operation operation) {
+        return operation != null && operation.value() instanceof Map<?, ?> value
+                ? Optional.ofNullable(value.get("lease"))
+                : Optional.empty();
     }
 
     private Optional<Cause> cause(Reign old, Reign next, RecordedCall renewal) {

@@ -263,6 +263,19 @@ class CauseTest {
         assertThat(cause("died-early", Map.of(), Map.of())).isEmpty();
     }
 
+    @Test
+    void findsTheRenewalOfALeaseWhoseKeyLeftTheStore() {
+        faults.add(fault("pause", 7, 12, List.of("n3"), List.of("n3"), List.of(), ""));
+        leadsAndIsReplaced(9, 12.1);
+        call(0, 2, 2.5, "write", Map.of("lease", 5L));
+        call(0, 11, 11.5, "renew", Map.of("lease", 5L));
+        call(0, 11.6, 11.9, "renew", Map.of("lease", 6L));
+        call(1, 12, 12.5, "changes", Map.of("at", 8L));
+
+        assertThat(cause("lease-ended-early", Map.of(), Map.of()))
+                .contains("was paused", "renewed at 11.5 s were gone 1000 ms later");
+    }
+
     private void renewedAndGone() {
         call(0, 11, 11.5, "keep-alive", Map.of("term", 3L, "at", 7L));
         call(1, 12, 12.5, "read", Map.of("missing", List.of(0L), "at", 8L));
@@ -300,6 +313,9 @@ class CauseTest {
     private String cause(String title, Map<String, @Nullable Object> details, Map<String, String> versions) {
         boolean lock = title.contains("token");
         List<Operation> shown = lock ? operations.subList(4, 8) : operations.subList(0, 4);
+        if (title.equals("lease-ended-early")) {
+            shown = List.of(operations.get(0), operations.get(1), operations.get(6), operations.get(7));
+        }
         Evidence evidence = new Evidence(title, "", "", shown, details, null);
         RunInfo info = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), versions);
         RunRecord run = new RunRecord(
