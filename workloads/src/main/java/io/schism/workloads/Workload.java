@@ -54,6 +54,11 @@ public interface Workload {
         return false;
     }
 
+    /** Whether its runs get {@code --faults aimed} when nobody names faults. */
+    default boolean usuallyAimed() {
+        return false;
+    }
+
     /** What it draws from the seed for a whole run, by name, values as JSON has them; nothing by default. {@code run.json} keeps it. */
     default Map<String, Object> drawn(WorkloadOptions options) {
         return Map.of();

@@ -6,6 +6,8 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.catalog.FaultSelection;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.network.LaggingNode;
+import io.schism.nemesis.run.Aim;
+import io.schism.nemesis.run.Aiming;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.run.Nemesis;
 import io.schism.nemesis.run.NemesisOptions;
@@ -27,17 +29,19 @@ import io.schism.nemesis.target.MemoryControl;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.SnapshotControl;
 import io.schism.nemesis.target.UpgradeControl;
+import io.schism.results.Amounts;
 import io.schism.workloads.Workload;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the plan of a run from what the configuration says about faults: drawn from the seed, or read from a file. */
+/** Makes the plan of a run from what the configuration says about faults: drawn from the seed, read from a file, or aimed while the run goes on. */
 final class FaultPlanning {
     private static final Duration QUESTION = Duration.ofMillis(700);
 
@@ -55,7 +59,7 @@ final class FaultPlanning {
         this.configuration = configuration;
         this.given = configuration.plan().map(PlanFile::read);
         given.ifPresent(catalog::check);
-        this.selection = given.isPresent() ? FaultSelection.NONE : selected();
+        this.selection = given.isPresent() || configuration.aimed() ? FaultSelection.NONE : selected();
     }
 
     private FaultSelection selected() {
@@ -72,12 +76,11 @@ final class FaultPlanning {
         return selected;
     }
 
-    FaultCatalog catalog() {
-        return catalog;
-    }
-
     /** The controls that faults of this run may need; known before the environment is made. */
     Set<Control<?>> needs() {
+        if (configuration.aimed()) {
+            return Aim.needs(catalog);
+        }
         return given.map(catalog::needs).orElseGet(() -> catalog.needs(selection));
     }
 
@@ -97,11 +100,34 @@ final class FaultPlanning {
     }
 
     /**
-     * The plan.
+     * The faults of a run, ready to begin.
+     *
+     * @param needs the controls that they use
+     * @param words how the run goes, for the user: {@code under 5 faults}
+     * @param start lets a nemesis begin with them
+     */
+    record Faults(Set<Control<?>> needs, String words, BiConsumer<Nemesis, RunLog> start) {}
+
+    /**
+     * Decides on the faults.
      *
      * @throws IllegalArgumentException when something asked for or planned cannot be had here
      */
-    Plan plan(Controls controls, Consumer<String> narrator) {
+    Faults faults(Controls controls, Consumer<String> narrator) {
+        if (configuration.aimed()) {
+            Aiming aiming = new Aiming(catalog, controls, configuration.timeLimit(), configuration.seed());
+            aiming.leftOutInWords().forEach(left -> narrator.accept("left out " + left));
+            return new Faults(needs(), "under aimed faults", (nemesis, log) -> nemesis.start(aiming, log::unexposed));
+        }
+        Plan plan = plan(controls, narrator);
+        int faults = plan.faults().size();
+        return new Faults(
+                catalog.needs(plan),
+                faults == 0 ? "without faults" : "under " + Amounts.count(faults, "fault"),
+                (nemesis, log) -> nemesis.start(plan));
+    }
+
+    private Plan plan(Controls controls, Consumer<String> narrator) {
         if (given.isPresent()) {
             catalog.check(given.get(), controls);
             return given.get();
@@ -122,6 +148,13 @@ final class FaultPlanning {
      * are only a choice to draw from, one that happened is enough.
      */
     Optional<String> missing(NemesisSummary done) {
+        if (configuration.aimed() && done.happened().isEmpty()) {
+            return Optional.of("no fault happened: "
+                    + done.missed().stream()
+                            .map(NemesisSummary.Missed::why)
+                            .findFirst()
+                            .orElse("there was none that fits this cluster and --time-limit"));
+        }
         Set<String> asked = new LinkedHashSet<>();
         selection.items().forEach(item -> asked.add(item.fault()));
         given.ifPresent(plan -> plan.faults().forEach(fault -> asked.add(fault.fault())));
@@ -164,7 +197,7 @@ final class FaultPlanning {
     /** Lets one node after the other lag a little, where that is free: between processes, whose packets pass through here anyway. */
     @Nullable LaggingNode lag(Controls controls, Workload workload) {
         return workload.seeksOldAnswers()
-                        && !configuration.inContainers()
+                        && configuration.environment().equals("local")
                         && controls.nodes().size() > 1
                 ? LaggingNode.start(controls.network(), controls.nodes(), configuration.seed())
                 : null;

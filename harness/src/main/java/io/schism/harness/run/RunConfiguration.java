@@ -2,6 +2,7 @@ package io.schism.harness.run;
 
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.SystemType;
+import io.schism.nemesis.run.Aiming;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
@@ -79,7 +80,7 @@ public record RunConfiguration(
             throw new IllegalArgumentException("--env (" + environment + ") is not known; it is local, docker or ssh");
         }
         hosts = List.copyOf(hosts);
-        check(environment, hosts, nodes);
+        checkHosts(environment, hosts, nodes);
         if (nodes < 1 || nodes > MOST_NODES) {
             throw new IllegalArgumentException(
                     "--nodes (" + nodes + ") must be between 1 and " + MOST_NODES + "; 3 or 5 are usual");
@@ -102,7 +103,8 @@ public record RunConfiguration(
         commandLine = List.copyOf(commandLine);
     }
 
-    private static void check(String environment, List<String> hosts, int nodes) {
+    /** Throws an {@link IllegalArgumentException} of one line unless {@code --env}, {@code --hosts} and {@code --nodes} go together. */
+    public static void checkHosts(String environment, List<String> hosts, int nodes) {
         if (environment.equals("ssh") == hosts.isEmpty()) {
             throw new IllegalArgumentException(
                     hosts.isEmpty()
@@ -133,6 +135,11 @@ public record RunConfiguration(
         return IntStream.range(system.firstNode(), system.firstNode() + nodes)
                 .mapToObj(number -> new Node("n" + number))
                 .toList();
+    }
+
+    /** Whether faults are chosen while the run goes on. */
+    boolean aimed() {
+        return plan.isEmpty() && faults.equals(Aiming.WORD);
     }
 
     boolean inContainers() {

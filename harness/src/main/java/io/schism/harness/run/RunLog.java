@@ -1,7 +1,6 @@
 package io.schism.harness.run;
 
 import io.schism.checkers.CheckResult;
-import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
@@ -29,6 +28,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -148,9 +148,14 @@ final class RunLog implements AutoCloseable {
         return recorder.history();
     }
 
-    /** Counts what the run was exposed to. To be made when the log is closed. */
-    Checker exposures() {
+    /** Counts what the run was exposed to. Snapshots are counted only when the log is closed. */
+    Exposures exposures() {
         return new Exposures(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots());
+    }
+
+    /** The situations that the run could show and has not shown so far. */
+    Set<String> unexposed() {
+        return exposures().never(recorder.history());
     }
 
     /** Writes the verdict, then the report. If the report fails, the verdict stays. */

@@ -4,6 +4,7 @@ import io.schism.harness.system.SystemType;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.FaultFamily;
+import io.schism.nemesis.run.Aiming;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
@@ -15,7 +16,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -63,8 +66,9 @@ public final class RunOptions {
             paramLabel = "LIST",
             completionCandidates = FaultNames.class,
             description =
-                    "none, all, all,-damage, or some of these, each with :variant and @target; partition,kill,pause by"
-                            + " default, and none for maelstrom: ${COMPLETION-CANDIDATES}. See docs/reference/faults.md.")
+                    "none, aimed, all, all,-damage, or some of these, each with :variant and @target; partition,kill,pause by"
+                            + " default, aimed for the workload store, and none for maelstrom: ${COMPLETION-CANDIDATES}."
+                            + " See docs/reference/faults.md.")
     private @Nullable String faults;
 
     @Option(
@@ -201,13 +205,14 @@ public final class RunOptions {
         SystemType type = ownSystem == null ? Systems.named(system) : ownSystem;
         int count = nodes != null ? nodes : hosts.isEmpty() ? type.usualNodes() : hosts.size();
         Workload doing = workload == null ? type.workloads().get(0) : type.workload(workload);
+        boolean aimed = aimed(doing);
         return new RunConfiguration(
                 type,
                 environment,
                 hosts,
                 count,
                 doing.name(),
-                faults == null ? type.usualFaults() : faults,
+                aimed ? Aiming.WORD : Objects.requireNonNullElseGet(faults, type::usualFaults),
                 optionalFaults || faults == null,
                 Profile.parse(profile),
                 targets.stream().map(Target::parse).collect(Collectors.toSet()),
@@ -221,7 +226,7 @@ public final class RunOptions {
                         : processes(concurrency, count),
                 operationsPerKey(),
                 seed == null ? 0 : seed,
-                withArguments(),
+                allSettings(aimed ? type.frequentSnapshots() : Map.of()),
                 Optional.ofNullable(program),
                 Optional.ofNullable(image),
                 callTimeout == null ? type.usualCallTimeout(doing.name(), settings) : callTimeout,
@@ -244,13 +249,25 @@ public final class RunOptions {
         }
     }
 
-    /** Arguments are a setting of the system that has them, so that whatever repeats a run repeats them, too. */
-    private Map<String, String> withArguments() {
-        if (arguments.isEmpty()) {
-            return settings;
+    /** Aimed faults are the default of some workloads, unless an option says how faults are to be drawn. */
+    private boolean aimed(Workload doing) {
+        boolean drawn =
+                !profile.equals(Profile.NIGHTLY.word()) || !targets.isEmpty() || faultInterval != null || keepQuorum;
+        if (Aiming.WORD.equals(faults) && drawn) {
+            throw new IllegalArgumentException(
+                    "--faults aimed chooses targets and times itself; leave --profile, --targets,"
+                            + " --fault-interval and --keep-quorum out");
         }
+        return plan == null && (faults == null ? doing.usuallyAimed() && !drawn : faults.equals(Aiming.WORD));
+    }
+
+    /** Defaults of this run and arguments become settings, so that whatever repeats the run repeats them, too. */
+    private Map<String, String> allSettings(Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(settings);
-        all.put("args", String.join("\n", arguments));
+        new TreeMap<>(defaults).forEach(all::putIfAbsent);
+        if (!arguments.isEmpty()) {
+            all.put("args", String.join("\n", arguments));
+        }
         return all;
     }
 

@@ -14,10 +14,8 @@ import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.network.LaggingNode;
 import io.schism.nemesis.run.Nemesis;
-import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.Node;
-import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
 import io.schism.results.store.RunDirectory;
 import io.schism.results.store.RunStore;
@@ -84,13 +82,13 @@ public final class TestRun {
             Environment environment = Environments.create(configuration, system, directory.path(), disks, narrator);
             try {
                 Controls controls = planning.controls(environment, system);
-                Plan plan = planning.plan(controls, narrator);
-                environment.prepare(planning.catalog().needs(plan));
+                FaultPlanning.Faults faults = planning.faults(controls, narrator);
+                environment.prepare(faults.needs());
                 startCluster(environment, directory);
                 log = RunLog.open(directory, info);
                 system.historyBegins(log.nanos());
                 log.watchRoles(system, environment);
-                drive(environment, controls, plan, log, verdict);
+                drive(environment, controls, faults, log, verdict);
             } finally {
                 environment.lost().ifPresent(verdict::lost);
                 tearDown(environment, log);
@@ -153,7 +151,8 @@ public final class TestRun {
         narrator.accept(system.knowsLeader() ? "ready, led by " + leader : "ready");
     }
 
-    private void drive(Environment environment, Controls controls, Plan plan, RunLog log, RunVerdict verdict) {
+    private void drive(
+            Environment environment, Controls controls, FaultPlanning.Faults faults, RunLog log, RunVerdict verdict) {
         EngineOptions limits = EngineOptions.of(options.concurrency(), configuration.seed())
                 .withCallLimit(configuration.callTimeout().plus(CALL_GRACE));
         try (Engine driving = new Engine(
@@ -169,11 +168,9 @@ public final class TestRun {
                 environment.lost().ifPresent(why -> narrator.accept("the cluster is lost: " + why));
                 driving.stop();
             });
-            int faults = plan.faults().size();
-            narrator.accept("running " + workload.name()
-                    + (faults == 0 ? " without faults" : " under " + Amounts.count(faults, "fault")));
+            narrator.accept("running " + workload.name() + " " + faults.words());
             progress.enter(Phase.RUNNING);
-            nemesis.start(plan);
+            faults.start().accept(nemesis, log);
             try (@Nullable LaggingNode lag = planning.lag(controls, workload)) {
                 verdict.ended(driving.run(workload.pacedGenerator(options)), progress, configuration.timeLimit());
             }

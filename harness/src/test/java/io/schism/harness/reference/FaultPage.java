@@ -28,6 +28,9 @@ final class FaultPage {
             variant and target. Without a variant, Schism chooses among those of the profile. `all,-damage` means all without `damage`.
             If you name a variant that does not work here, you get an error with the reason. `all` leaves out what does not work, and says so.
 
+            `--faults aimed` chooses each fault while the run goes on, to bring about [the situations in which systems fail](../store.md#aimed-faults).
+            It is the default of the workload `store`, unless one of the options below is given.
+
             | option | |
             | --- | --- |
             | `--profile NAME` | how many and how severe faults, see below |

@@ -1,13 +1,17 @@
 package io.schism.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.harness.Needs;
+import io.schism.nemesis.run.Aim;
+import io.schism.results.cluster.Exposures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +55,38 @@ class StoreRunTest {
                 .settings(Map.of("read", "default"))
                 .plan(Path.of("ledger:deaf-then-cut-leader"))
                 .timeLimit(Duration.ofSeconds(23)));
+    }
+
+    @Test
+    void aimsByDefaultAndLeavesAPlanThatCanBeRepeated() {
+        RunOutcome outcome = WholeRun.of(
+                store("raft").settings(Map.of("read", "logged")).seed(1).timeLimit(Duration.ofSeconds(10)));
+
+        assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
+        assertThat(outcome.record().info().configuration()).containsEntry("faults", "aimed");
+        assertThat(PlanFile.read(outcome.directory().resolve("faults.jsonl")).faults())
+                .isNotEmpty()
+                .hasSameSizeAs(outcome.record().faults());
+        assertThat(Exposures.counted(outcome.result()).keySet())
+                .containsAll(Stream.of(Aim.values()).map(Aim::situation).toList());
+    }
+
+    @Test
+    void drawsFaultsWhenAnOptionSaysHow() {
+        RunOptions paced = store("raft").faultInterval(Duration.ofSeconds(2));
+
+        assertThat(paced.build().faults()).isEqualTo("partition,kill,pause");
+        assertThatThrownBy(() -> paced.faults("aimed").build()).hasMessageContaining("--fault-interval");
+    }
+
+    @Test
+    void aimedRunsKeepTheSettingsThatWereGiven() {
+        assertThat(store("etcd")
+                        .settings(Map.of("snapshot-threshold", "7"))
+                        .build()
+                        .settings())
+                .isEqualTo(Map.of("snapshot-threshold", "7", "catch-up-entries", "500"));
+        assertThat(store("etcd").faults("kill").build().settings()).isEmpty();
     }
 
     private static void convicts(RunOptions broken) {

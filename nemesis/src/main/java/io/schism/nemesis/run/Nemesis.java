@@ -8,11 +8,14 @@ import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Carries a plan out beside the workload. Every fault has a thread of its own, so that faults overlap and a slow one delays no other; a
@@ -22,6 +25,11 @@ import java.util.function.LongSupplier;
  */
 public final class Nemesis implements AutoCloseable {
     static final String ENDED_FIRST = "the run ended first";
+
+    /** Time for clients to come back, so that the next fault meets a cluster at work. */
+    private static final Duration BETWEEN_AIMS = Duration.ofSeconds(1);
+
+    private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
     private final FaultCatalog catalog;
     private final Controls controls;
@@ -56,11 +64,55 @@ public final class Nemesis implements AutoCloseable {
      */
     public void start(Plan plan) {
         catalog.check(plan, controls);
+        refuseSecondStart();
+        announce(plan);
+        launch("nemesis", () -> dispatch(plan));
+    }
+
+    /**
+     * Starts to carry out one aim after the other and returns at once. Each begins when the one before is healed and the cluster has a leader again. Its
+     * faults are told as planned then, so the events are a plan that can be repeated.
+     *
+     * @param missing the situations that the run could show and has not shown yet; asked on a thread of the nemesis
+     */
+    public void start(Aiming aiming, Supplier<Set<String>> missing) {
+        refuseSecondStart();
+        launch("nemesis", () -> {
+            Duration at = aiming.begin();
+            while (!stoppedBefore(at)) {
+                Plan plan = aiming.next(this::now, missing);
+                if (plan.faults().isEmpty()) {
+                    return;
+                }
+                int first = threads.size();
+                announce(plan);
+                dispatch(plan);
+                awaitUnlessStopped(() -> threads.stream().skip(first).noneMatch(Thread::isAlive));
+                awaitUnlessStopped(() -> controls.cluster().leader().isPresent());
+                at = now().plus(BETWEEN_AIMS);
+            }
+        });
+    }
+
+    private void awaitUnlessStopped(BooleanSupplier condition) {
+        boolean over = false;
+        while (!over) {
+            over = stoppedBefore(now().plus(BETWEEN_LOOKS)) || condition.getAsBoolean();
+        }
+    }
+
+    private Duration now() {
+        return Duration.ofNanos(events.now());
+    }
+
+    private void refuseSecondStart() {
         if (!threads.isEmpty()) {
             throw new IllegalStateException("this nemesis was started before; make one for every run");
         }
+    }
+
+    private void announce(Plan plan) {
         plan.faults().forEach(fault -> events.event(fault, fault.label(), List.of(), new Planned(fault)));
-        launch("nemesis", () -> dispatch(plan));
     }
 
     /**

@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,14 @@ public record Exposures(
         Situations situations = new Situations(new RunRecord(info, history, faults, null, List.of(), roles), snapshots);
         Map<String, @Nullable Object> details = new LinkedHashMap<>(situations.counted());
         return CheckResult.of(NAME, Verdict.VALID, sentence(details), details);
+    }
+
+    /** The situations that the record could show and does not. The run may still be going on. */
+    public Set<String> never(History history) {
+        return check(history, Budget.ofDefaults()).details().entrySet().stream()
+                .filter(counted -> Long.valueOf(0).equals(counted.getValue()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** What the result of a whole run says it was exposed to, in a sentence; empty for runs of older versions. */

@@ -63,6 +63,11 @@ public final class StoreWorkload implements SessionWorkload {
     }
 
     @Override
+    public boolean usuallyAimed() {
+        return true;
+    }
+
+    @Override
     public Generator generator(WorkloadOptions options) {
         return new StoreGenerator(
                 options.concurrency(), options.nodes(), options.leases(), options.extras(), Sizes.of(options.seed()));

@@ -41,6 +41,13 @@ public interface SystemType {
         return Workloads.all();
     }
 
+    /** Those that a night runs when its file names none: all that a healthy system passes. */
+    default List<SessionWorkload> nightlyWorkloads() {
+        return workloads().stream()
+                .filter(workload -> !workload.description().lesson())
+                .toList();
+    }
+
     /**
      * The one of these workloads that has this name.
      *
@@ -70,6 +77,16 @@ public interface SystemType {
     /** The faults of a run when nobody names any, as {@code --faults} takes them. */
     default String usualFaults() {
         return "partition,kill,pause";
+    }
+
+    /** Settings with which a node that was away for seconds needs a snapshot to catch up. Runs with aimed faults get them. */
+    default Map<String, String> frequentSnapshots() {
+        return Map.of();
+    }
+
+    /** Settings with which nodes check themselves, without false alarms. Some runs of a night get them. */
+    default Map<String, String> selfChecks() {
+        return Map.of();
     }
 
     /** Variants of faults that its runs get only when they are named, such as {@code partition:client-node}. */

@@ -17,6 +17,8 @@ final class EtcdFlags {
     /** The token of every cluster; a restored snapshot needs the same. */
     static final String TOKEN = "schism";
 
+    private static final EtcdVersion FIRST_WITH_CATCH_UP = new EtcdVersion(3, 5, "3.5.14");
+
     private static final Pattern FLAG = Pattern.compile("--?(?:experimental-)?([a-z0-9-]+)(?:=(.*))?");
 
     /** Flags with {@code experimental-} before their names in 3.5. 3.6 takes them with and without it, 3.7 only without. */
@@ -63,6 +65,10 @@ final class EtcdFlags {
         flags.add("--election-timeout="
                 + settings.get(EtcdSettings.ELECTION_TIMEOUT).toMillis());
         flags.add("--snapshot-count=" + settings.get(EtcdSettings.SNAPSHOT_THRESHOLD));
+        String kept = settings.text(EtcdSettings.CATCH_UP_ENTRIES);
+        if (!kept.equals(EtcdSettings.CATCH_UP_ENTRIES.usual()) && version.compareTo(FIRST_WITH_CATCH_UP) >= 0) {
+            flags.add(spelled(version, "--snapshot-catchup-entries=" + kept));
+        }
         flags.add("--pre-vote=" + preVote(version, settings));
         flags.add("--log-outputs=stderr");
         if (!version.atLeast(3, 5)) {

@@ -27,6 +27,12 @@ final class EtcdSettings {
             1,
             100_000_000,
             "Log entries between two snapshots (etcd's `--snapshot-count`).");
+    static final Parameter<Long> CATCH_UP_ENTRIES = Parameter.number(
+            "catch-up-entries",
+            5_000,
+            1,
+            100_000_000,
+            "Log entries kept for members that lag; one that needs older entries gets a snapshot. Always 5,000 before 3.5.14.");
     static final Parameter<PreVote> PRE_VOTE = Parameter.choice(
             "pre-vote",
             PreVote.AS_RELEASED,
@@ -77,6 +83,7 @@ final class EtcdSettings {
             HEARTBEAT,
             ELECTION_TIMEOUT,
             SNAPSHOT_THRESHOLD,
+            CATCH_UP_ENTRIES,
             PRE_VOTE,
             UNSAFE_NO_FSYNC,
             TLS,

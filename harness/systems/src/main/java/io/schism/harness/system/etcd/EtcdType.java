@@ -43,6 +43,17 @@ public final class EtcdType implements SystemType {
     }
 
     @Override
+    public Map<String, String> frequentSnapshots() {
+        return Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "500", EtcdSettings.CATCH_UP_ENTRIES.name(), "500");
+    }
+
+    /** One assertion can fail without a reason when a snapshot arrives (etcd #20426), so no member is to need one. */
+    @Override
+    public Map<String, String> selfChecks() {
+        return Map.of(EtcdSettings.VERIFY.name(), "on", EtcdSettings.CATCH_UP_ENTRIES.name(), "1000000");
+    }
+
+    @Override
     public String notes() {
         return """
                 ### Which version is tested

@@ -1,0 +1,102 @@
+package io.schism.nemesis.run;
+
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.target.Control;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A situation in which replicated systems fail, and the faults that bring it about. None is made for one bug or one system. The times suit an election
+ * time-out of a second; {@link Aiming} holds the faults longer when they were not enough.
+ */
+public enum Aim {
+    /** It hears nothing first, so old answers wait for it. Then nobody hears it, and the others elect another. */
+    CUT_LEADER(
+            "reads at a deposed leader",
+            new Step(0, 3400, "partition", "deaf-leader", Map.of()).optional(),
+            new Step(400, 3000, "partition", "leader", Map.of())),
+
+    /** It wakes up with requests and timers from a term that is over. */
+    PAUSED_LEADER("leaders deposed without knowing it", new Step(0, 2600, "pause", "leader", Map.of())),
+
+    /** What it sends is late, so it dies with entries that nobody else has. */
+    KILLED_LEADER(
+            "writes in flight at a change of leader",
+            new Step(0, 500, "packet", "delay", Map.of("target", "leader", "delay", "300ms", "links", "peers-out"))
+                    .optional(),
+            new Step(300, 1500, "kill", "leader", Map.of())),
+
+    /** It is still asked, and has much to catch up with afterwards. */
+    NODE_LEFT_BEHIND("reads at a node that lacked newer writes", new Step(0, 2500, "partition", "one", Map.of())),
+
+    /** Its timers go on while its log stands still. */
+    STALLED_LEADER(
+            "disks that failed or were slow",
+            new Step(0, 3500, "disk", "slow-fsync", Map.of("target", "leader", "delay", "3500ms"))),
+
+    /** Syncs are slow, so whatever is acknowledged before its sync is lost. */
+    POWER_FAILURE(
+            "writes acknowledged just before a power failure",
+            new Step(0, 700, "disk", "slow-fsync", Map.of("target", "all", "delay", "1s")).optional(),
+            new Step(400, 300, "power", "all", Map.of())),
+
+    /** All that is only in memory is lost. A power failure does that, too. */
+    ALL_KILLED("stops of all nodes at once", new Step(0, 300, "kill", "all", Map.of()));
+
+    private final String situation;
+
+    @SuppressWarnings("ImmutableEnumChecker") // List.of and Map.of
+    private final List<Step> steps;
+
+    Aim(String situation, Step... steps) {
+        this.situation = situation;
+        this.steps = List.of(steps);
+    }
+
+    /** The situation, by the name under which the exposures of a run count it. */
+    public String situation() {
+        return situation;
+    }
+
+    List<Step> steps() {
+        return steps;
+    }
+
+    /** Whether the whole cluster has to start again, which can take the rest of a run. */
+    boolean stopsAll() {
+        return this == POWER_FAILURE || this == ALL_KILLED;
+    }
+
+    /** The controls that the faults of all aims use. */
+    public static Set<Control<?>> needs(FaultCatalog catalog) {
+        return Stream.of(values())
+                .flatMap(aim -> aim.steps.stream())
+                .flatMap(step -> catalog.variant(step.fault, step.variant).needs().stream())
+                .collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * One fault.
+     *
+     * @param afterMillis when it begins, from the first fault of its aim
+     * @param needed false when it only widens the moment, and is left out where it cannot be had
+     */
+    record Step(
+            int afterMillis,
+            int holdMillis,
+            String fault,
+            String variant,
+            Map<String, String> parameters,
+            boolean needed) {
+        Step(int afterMillis, int holdMillis, String fault, String variant, Map<String, String> parameters) {
+            this(afterMillis, holdMillis, fault, variant, parameters, true);
+        }
+
+        Step optional() {
+            return new Step(afterMillis, holdMillis, fault, variant, parameters, false);
+        }
+    }
+}

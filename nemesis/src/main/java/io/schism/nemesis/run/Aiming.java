@@ -1,0 +1,129 @@
+package io.schism.nemesis.run;
+
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.schedule.Repertoire;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Chooses faults while a run goes on. It takes each {@link Aim} once in a round, in an order drawn from the seed. From the second round on, those whose
+ * situation has still not occurred come first, and their faults are held longer. Used by one thread at a time.
+ */
+public final class Aiming {
+    /** What {@code --faults} calls it. */
+    public static final String WORD = "aimed";
+
+    /** Counting takes longer as the history grows, so it ends after so many rounds. */
+    private static final int COUNTED_ROUNDS = 4;
+
+    private static final Duration QUIET = Duration.ofSeconds(2);
+
+    private final Map<Aim, List<Aim.Step>> possible = new EnumMap<>(Aim.class);
+    private final List<Repertoire.LeftOut> leftOut = new ArrayList<>();
+    private final Map<Aim, Integer> misses = new EnumMap<>(Aim.class);
+    private final Deque<Aim> round = new ArrayDeque<>();
+    private final Duration quiet;
+    private final Duration end;
+    private final Random random;
+    private int rounds;
+    private int faults;
+
+    /** Finds out which aims can be had with these controls; no node has to run yet. */
+    public Aiming(FaultCatalog catalog, Controls controls, Duration timeLimit, long seed) {
+        // The first numbers of a Random hardly differ for neighbouring seeds.
+        random = new Random(new SplittableRandom(seed).nextLong());
+        quiet = Collections.min(List.of(QUIET, timeLimit.dividedBy(10)));
+        end = timeLimit.minus(quiet);
+        for (Aim aim : Aim.values()) {
+            List<Aim.Step> steps = new ArrayList<>();
+            for (Aim.Step step : aim.steps()) {
+                Optional<String> refusal =
+                        catalog.variant(step.fault(), step.variant()).refusal(controls);
+                if (refusal.isEmpty()) {
+                    steps.add(step);
+                } else if (step.needed()) {
+                    leftOut.add(new Repertoire.LeftOut(step.fault(), step.variant(), refusal.get()));
+                }
+            }
+            if (steps.containsAll(aim.steps().stream().filter(Aim.Step::needed).toList())) {
+                possible.put(aim, steps);
+            }
+        }
+        if (possible.containsKey(Aim.POWER_FAILURE)) {
+            possible.remove(Aim.ALL_KILLED);
+        }
+    }
+
+    /** The families of faults that cannot be had here, one sentence a reason. */
+    public List<String> leftOutInWords() {
+        return new Repertoire(List.of(), leftOut).leftOutInWords();
+    }
+
+    /** No fault begins before this time of the run. */
+    Duration begin() {
+        return quiet;
+    }
+
+    /**
+     * The faults of the next aim that there is time for; none when the run is too near its end.
+     *
+     * @param clock the time since the start of the run
+     * @param missing the situations that the run could show and has not shown yet
+     */
+    Plan next(Supplier<Duration> clock, Supplier<Set<String>> missing) {
+        if (round.isEmpty()) {
+            beginRound(rounds > 0 && rounds < COUNTED_ROUNDS ? missing.get() : Set.of());
+        }
+        while (!round.isEmpty()) {
+            Plan plan = plan(round.remove(), clock.get());
+            if (plan.end().compareTo(end) <= 0) {
+                faults += plan.faults().size();
+                return plan;
+            }
+        }
+        return Plan.NONE;
+    }
+
+    private void beginRound(Set<String> missing) {
+        rounds++;
+        List<Aim> aims = new ArrayList<>(possible.keySet());
+        Collections.shuffle(aims, random);
+        aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.situation()))
+                .thenComparing(Aim::stopsAll));
+        aims.stream()
+                .filter(aim -> missing.contains(aim.situation()))
+                .forEach(aim -> misses.merge(aim, 1, Integer::sum));
+        round.addAll(aims);
+    }
+
+    private Plan plan(Aim aim, Duration now) {
+        List<PlannedFault> planned = new ArrayList<>();
+        for (Aim.Step step : possible.getOrDefault(aim, List.of())) {
+            planned.add(new PlannedFault(
+                    faults + planned.size() + 1,
+                    Duration.ofMillis(now.toMillis() + step.afterMillis()),
+                    Duration.ofMillis(step.holdMillis()).multipliedBy(1L + misses.getOrDefault(aim, 0)),
+                    step.fault(),
+                    step.variant(),
+                    random.nextLong(),
+                    new TreeMap<>(step.parameters())));
+        }
+        return new Plan(planned);
+    }
+}

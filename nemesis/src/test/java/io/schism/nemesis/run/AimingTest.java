@@ -1,0 +1,84 @@
+package io.schism.nemesis.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.Plan;
+import io.schism.nemesis.schedule.PlannedFault;
+import io.schism.nemesis.simulated.SimulatedCluster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(120)
+class AimingTest {
+    private static final Duration RUN = Duration.ofSeconds(30);
+    private final FaultCatalog catalog = FaultCatalog.standard();
+    private final SimulatedCluster cluster = new SimulatedCluster(3);
+
+    @Test
+    void takesEveryAimOnceAndStopsAllNodesLast() {
+        List<PlannedFault> round = round(new Aiming(catalog, cluster.allControls(), RUN, 1), 6);
+
+        catalog.check(new Plan(round), cluster.allControls());
+        assertThat(round)
+                .extracting(PlannedFault::label)
+                .containsOnlyOnce("partition:leader", "pause:leader", "kill:leader", "partition:one")
+                .doesNotContain("kill:all")
+                .endsWith("power:all");
+    }
+
+    @Test
+    void killsAllNodesWhereThePowerCannotFail() {
+        Aiming aiming = new Aiming(catalog, cluster.controls(), RUN, 1);
+
+        assertThat(aiming.leftOutInWords()).singleElement().asString().startsWith("disk, power: ");
+        assertThat(round(aiming, 5)).extracting(PlannedFault::label).endsWith("kill:all");
+    }
+
+    @Test
+    void theSeedDecidesTheOrder() {
+        List<PlannedFault> first = round(new Aiming(catalog, cluster.allControls(), RUN, 1), 6);
+
+        assertThat(round(new Aiming(catalog, cluster.allControls(), RUN, 1), 6)).isEqualTo(first);
+        assertThat(round(new Aiming(catalog, cluster.allControls(), RUN, 2), 6))
+                .extracting(PlannedFault::label)
+                .isNotEqualTo(first.stream().map(PlannedFault::label).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void triesAMissedSituationFirstAndForLonger(long seed) {
+        Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, seed);
+        PlannedFault first = round(aiming, 6).stream()
+                .filter(fault -> fault.fault().equals("pause"))
+                .findFirst()
+                .orElseThrow();
+
+        PlannedFault again = aiming.next(() -> Duration.ZERO, () -> Set.of(Aim.PAUSED_LEADER.situation()))
+                .faults()
+                .get(0);
+
+        assertThat(again.label()).isEqualTo("pause:leader");
+        assertThat(again.hold()).isEqualTo(first.hold().multipliedBy(2));
+    }
+
+    @Test
+    void beginsNothingThatWouldLastIntoTheEndOfTheRun() {
+        assertThat(new Aiming(catalog, cluster.allControls(), RUN, 1).next(() -> RUN.minusSeconds(2), Set::of))
+                .isEqualTo(Plan.NONE);
+    }
+
+    private static List<PlannedFault> round(Aiming aiming, int aims) {
+        List<PlannedFault> faults = new ArrayList<>();
+        for (int i = 0; i < aims; i++) {
+            faults.addAll(aiming.next(() -> Duration.ZERO, Set::of).faults());
+        }
+        return faults;
+    }
+}
