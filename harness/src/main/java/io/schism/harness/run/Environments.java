@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Makes the environment that a configuration names. Stateless. */
-final class Environments {
+public final class Environments {
 
     private Environments() {}
 
@@ -44,14 +44,7 @@ final class Environments {
             return docker(configuration, system, directory, disks, narrator);
         }
         if (!configuration.hosts().isEmpty()) {
-            var unused = system.recipe(Optional.empty()); // refuses what can run only here
-            return SshEnvironment.create(new SshOptions(
-                    directory.getFileName().toString(),
-                    configuration.hosts(),
-                    configuration.nodes(),
-                    directory.resolve("nodes"),
-                    program -> system.recipe(Optional.of(program)),
-                    narrator));
+            return machines(configuration.hosts(), configuration.nodes(), system, directory, narrator);
         }
         LocalLayout layout = LocalLayout.of(configuration.members(), directory).withPeerPorts(system.peerPorts());
         LocalLayout kept = configuration.keepData() ? layout.keepingData() : layout;
@@ -61,6 +54,25 @@ final class Environments {
                 disks
                         ? Optional.of(known(NodeDisks.create(layout.nodes(), directory, false), system))
                         : Optional.empty());
+    }
+
+    /**
+     * Takes the user's machines; the first {@code nodes} of them get a node.
+     *
+     * @param directory gives the run its name there, and receives the logs
+     * @throws io.schism.harness.environment.EnvironmentException when a machine refuses
+     */
+    public static SshEnvironment machines(
+            List<String> hosts, int nodes, TestedSystem system, Path directory, Consumer<String> narrator) {
+        var unused = system.recipe(Optional.empty()); // refuses what can run only here
+        return SshEnvironment.create(new SshOptions(
+                directory.getFileName().toString(),
+                hosts,
+                nodes,
+                directory.resolve("nodes"),
+                program -> system.recipe(Optional.of(program)),
+                system.monotonicRefusal(),
+                narrator));
     }
 
     private static Environment docker(

@@ -3,6 +3,8 @@ package io.schism.harness.timeouts;
 import io.schism.harness.disk.NodeDisks;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.ScratchFiles;
+import io.schism.harness.environment.ssh.SshEnvironment;
+import io.schism.harness.run.Environments;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.Delay;
 import io.schism.harness.simulation.Network;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
  * @param diskDelay how much longer a write takes until it is on the disk
  * @param settings more settings of the system, as {@code --set} takes them
  * @param program the etcd to measure, as {@code --etcd-binary} takes it; empty for the one on the PATH
+ * @param machines where the nodes run, if not on this machine; round trip and jitter are measured then, and nothing is imposed
  */
 public record Conditions(
         String system,
@@ -44,7 +47,21 @@ public record Conditions(
         double loss,
         Duration diskDelay,
         Map<String, String> settings,
-        Optional<String> program) {
+        Optional<String> program,
+        Optional<Machines> machines) {
+
+    /**
+     * The user's own machines.
+     *
+     * @param hosts as the user's {@code ssh} knows them
+     * @param sync how long the slowest disk takes to sync a small write
+     */
+    public record Machines(List<String> hosts, Duration sync) {
+        public Machines {
+            hosts = List.copyOf(hosts);
+        }
+    }
+
     /** The way through the proxies of a local cluster. */
     private static final Duration LOOPBACK = Duration.ofNanos(150_000);
 
@@ -71,7 +88,48 @@ public record Conditions(
 
     /** With the system's default settings. */
     public Conditions(String system, int nodes, Duration roundTrip, Duration jitter, double loss, Duration diskDelay) {
-        this(system, nodes, roundTrip, jitter, loss, diskDelay, Map.of(), Optional.empty());
+        this(system, nodes, roundTrip, jitter, loss, diskDelay, Map.of(), Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * The same system on these machines, with the network and the disks that they have.
+     *
+     * @throws EnvironmentException when a machine refuses
+     */
+    public Conditions measuredOn(List<String> hosts) throws IOException {
+        Path folder = ScratchFiles.folder("tune");
+        try (SshEnvironment there = Environments.machines(hosts, nodes, create(usual()), folder, line -> {})) {
+            SshEnvironment.Speed speed = there.measure();
+            return new Conditions(
+                    system,
+                    nodes,
+                    speed.roundTrip(),
+                    speed.jitter(),
+                    0,
+                    Duration.ZERO,
+                    settings,
+                    program,
+                    Optional.of(new Machines(hosts.subList(0, nodes), speed.sync())));
+        } finally {
+            DirectoryTree.remove(folder);
+        }
+    }
+
+    /** Where the nodes run: {@code this machine}, or {@code a, b, c}. */
+    public String place() {
+        return machines.map(own -> String.join(", ", own.hosts)).orElse("this machine");
+    }
+
+    /** The time of a sync that simulations take before they are calibrated. */
+    public Duration sync() {
+        return machines.map(Machines::sync).orElse(Duration.ofMillis(2));
+    }
+
+    /** What was asked for, without what was measured: the same for the same command. */
+    public String asked() {
+        return machines.isEmpty()
+                ? toString()
+                : List.of(system, place(), settings, program).toString();
     }
 
     /** The default time-outs of the system. In Apache Ratis a leader is silent for half of the shortest wait, which is 150 ms. */
@@ -128,12 +186,13 @@ public record Conditions(
                 loss > 0 && PacketLoss.possible() ? loss : 0,
                 !diskDelay.isZero() && Disks.CAN_BE_SLOWED ? diskDelay : Duration.ZERO,
                 settings,
-                program);
+                program,
+                machines);
     }
 
     /** The same with another disk. */
     Conditions withDiskDelay(Duration delay) {
-        return new Conditions(system, nodes, roundTrip, jitter, loss, delay, settings, program);
+        return new Conditions(system, nodes, roundTrip, jitter, loss, delay, settings, program, machines);
     }
 
     /** How its leaders are lost if nobody says otherwise. A node of Apache Ratis is a JVM, which takes longer to start again than all else. */

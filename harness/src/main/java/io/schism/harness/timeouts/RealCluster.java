@@ -5,6 +5,7 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.local.LocalEnvironment;
 import io.schism.harness.environment.local.LocalLayout;
+import io.schism.harness.run.Environments;
 import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.simulation.Outages.Way;
@@ -12,6 +13,7 @@ import io.schism.harness.system.NodePoll;
 import io.schism.harness.system.Readiness;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.Polling;
+import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.DiskControl;
 import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.Link;
@@ -29,10 +31,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * A real cluster on this machine under the conditions that were asked for, with writes through every node all the time. It can lose its leader again
+ * A real cluster under the conditions that were asked for, with writes through every node all the time. It can lose its leader again
  * and again. Used by one thread.
  */
 final class RealCluster implements AutoCloseable {
@@ -77,17 +80,14 @@ final class RealCluster implements AutoCloseable {
         deadline = ANSWER.plus(roundTrip.multipliedBy(4));
         system = conditions.create(timeouts);
         Conditions here = conditions.here();
-        LocalLayout layout = LocalLayout.of(conditions.nodes(), directory);
-        environment = here.diskDelay().isZero()
-                ? LocalEnvironment.create(layout)
-                : LocalEnvironment.create(
-                        layout, Optional.empty(), Optional.of(NodeDisks.create(layout.nodes(), directory, false)));
+        environment = environment(here, system, directory);
         try {
+            environment.prepare(Set.of(Control.LINKS));
             system.prepare(directory);
             environment.start(system);
             Readiness.await(environment, system, READY);
             LinkImpairment delay = conditions.delay();
-            if (!roundTrip.isZero()) {
+            if (!roundTrip.isZero() && conditions.machines().isEmpty()) {
                 environment.network().impose(delay, links(environment.nodes()));
             }
             if (!here.diskDelay().isZero()) {
@@ -123,6 +123,17 @@ final class RealCluster implements AutoCloseable {
                     ? known
                     : new EnvironmentException("cannot write the history: " + e.getMessage(), e);
         }
+    }
+
+    private static Environment environment(Conditions here, TestedSystem system, Path directory) {
+        if (here.machines().isPresent()) {
+            return Environments.machines(here.machines().get().hosts(), here.nodes(), system, directory, line -> {});
+        }
+        LocalLayout layout = LocalLayout.of(here.nodes(), directory);
+        return here.diskDelay().isZero()
+                ? LocalEnvironment.create(layout)
+                : LocalEnvironment.create(
+                        layout, Optional.empty(), Optional.of(NodeDisks.create(layout.nodes(), directory, false)));
     }
 
     /** A new connection of a client to this node. */

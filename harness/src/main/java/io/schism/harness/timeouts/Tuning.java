@@ -74,7 +74,7 @@ public final class Tuning {
                     + " leaders were lost in time, so the simulation is hardly calibrated; give a longer --budget");
         }
         Duration disk =
-                calibration.recovery().map(recovery -> disk(first, recovery)).orElse(Duration.ofMillis(2));
+                calibration.recovery().map(recovery -> disk(first, recovery)).orElse(conditions.sync());
         List<Timeouts> candidates = Grid.candidates(conditions, pause);
         narrator.accept("simulating " + candidates.size() + " settings" + left());
         Grid grid = new Grid(candidates.parallelStream()

@@ -1,6 +1,7 @@
 package io.schism.harness.commands;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,20 @@ final class OwnJvm {
 
     /** The same with other environment variables. */
     static Process start(Path told, Map<String, String> environment, String... arguments) throws IOException {
+        return program(environment, arguments)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(told.toFile())
+                .start();
+    }
+
+    /** Runs it to its end, and returns all that it printed. */
+    static String output(Map<String, String> environment, String... arguments) throws IOException {
+        Process process =
+                program(environment, arguments).redirectErrorStream(true).start();
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    private static ProcessBuilder program(Map<String, String> environment, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
@@ -29,8 +44,6 @@ final class OwnJvm {
         command.addAll(List.of(arguments));
         ProcessBuilder program = new ProcessBuilder(command);
         program.environment().putAll(environment);
-        return program.redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(told.toFile())
-                .start();
+        return program;
     }
 }

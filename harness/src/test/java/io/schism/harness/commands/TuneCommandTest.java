@@ -57,6 +57,9 @@ class TuneCommandTest {
             value = {
                 "--system raft --etcd-binary 3.5 | --etcd-binary needs --system etcd",
                 "--check heartbeat=1.5ms,election-timeout=1s | heartbeat must be whole milliseconds",
+                "--env ssh | --env ssh needs machines",
+                "--env ssh --hosts a,b,c --rtt 5ms | --rtt has no effect with --env ssh",
+                "--env docker | must be local or ssh",
                 "--budget 0s | --budget (0s) must be longer",
                 "--rtt 1,5ms | is not a duration; write it as 500ms, 1.5s or 1m30s"
             })

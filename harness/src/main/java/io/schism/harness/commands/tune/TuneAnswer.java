@@ -71,7 +71,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 + software + ".";
         if (measured.needless() > 0) {
             text += " " + Amounts.count(measured.needless(), "more election")
-                    + " came without a fault: this machine was too busy for the time-out, or a node came back late.";
+                    + " came without a fault: a machine was too busy for the time-out, or a node came back late.";
         }
         return text;
     }
@@ -234,7 +234,8 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
 
     private String conditions() {
         Conditions given = found.conditions();
-        return software + ", " + given.nodes() + " nodes on one machine, round trip "
+        return software + ", " + given.nodes() + " nodes on "
+                + (given.machines().isEmpty() ? "one machine" : given.place()) + ", round trip "
                 + Timeouts.words(given.roundTrip())
                 + (given.jitter().isZero() ? "" : " and " + Timeouts.words(given.jitter()) + " of jitter")
                 + (given.loss() == 0

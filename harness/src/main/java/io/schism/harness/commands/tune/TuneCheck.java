@@ -41,10 +41,11 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, 
             return tell(new Judgement(Verdict.INVALID, wrong), null, out, json);
         }
         String software = software(check.conditions(), check.timeouts());
-        progress.println("losing leaders of " + software + " on this machine for up to " + Timeouts.words(budget) + "; "
-                + folder);
+        progress.println("losing leaders of " + software + " on "
+                + check.conditions().place() + " for up to " + Timeouts.words(budget) + "; " + folder);
         progress.flush();
-        Forecast forecast = Forecast.of(check.conditions(), check.timeouts(), way, Duration.ofMillis(2), seed);
+        Forecast forecast = Forecast.of(
+                check.conditions(), check.timeouts(), way, check.conditions().sync(), seed);
         Measurement measured;
         Thread measuring = Thread.currentThread();
         try (Interrupts interrupts = Interrupts.handledBy(measuring::interrupt);

@@ -5,6 +5,7 @@ import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.commands.simulate.SimulateCommand;
+import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.timeouts.Check;
 import io.schism.harness.timeouts.Conditions;
@@ -26,6 +27,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -71,8 +73,25 @@ public final class TuneCommand extends Subcommand {
                     "The etcd to measure: a path, a name, or a version such as 3.5 (see doctor); etcd by default.")
     private @Nullable String program;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "How many nodes; 3 by default.")
-    private int nodes = 3;
+    @Option(
+            names = "--env",
+            paramLabel = "NAME",
+            description =
+                    "local: processes (default); ssh: the machines of --hosts, with the network and the disks that they have.")
+    private String environment = "local";
+
+    @Option(
+            names = "--hosts",
+            split = ",",
+            paramLabel = "LIST",
+            description = "The machines of --env ssh, as your ssh knows them. See docs/environments.md.")
+    private List<String> hosts = List.of();
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "How many nodes; 3 by default, and with --env ssh one for each machine.")
+    private @Nullable Integer nodes;
 
     @Option(names = "--rtt", paramLabel = "TIME", description = "Round trip between two nodes; none by default.")
     private Duration roundTrip = Duration.ZERO;
@@ -158,26 +177,11 @@ public final class TuneCommand extends Subcommand {
     public Integer call() throws IOException {
         PrintWriter out = out();
         PrintWriter err = err();
-        Conditions conditions;
-        try {
-            conditions = new Conditions(
-                    system,
-                    nodes,
-                    roundTrip,
-                    jitter,
-                    SimulateCommand.share(loss),
-                    diskDelay,
-                    settings,
-                    Optional.ofNullable(program));
-            if (!settings.isEmpty()) {
-                var unused = conditions.create(Map.of()); // refuses what it does not know
-            }
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+
         if (budget.isZero()) {
             throw new UsageException("--budget (0s) must be longer than nothing, such as 4m");
         }
+        Conditions conditions = conditions();
         Path folder = runs.resolve("tune")
                 .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(FOLDER));
         Duration ridden = logs == null ? pause : logged(logs, json ? err : out);
@@ -200,11 +204,44 @@ public final class TuneCommand extends Subcommand {
             }
             SessionCheck leases =
                     session(conditions, asked.timeouts(), asked.session().get(), demanded);
-            return new TuneSessionCheck(leases, chosenWay, budget, seed, folder, busy())
+            return new TuneSessionCheck(leases, chosenWay, budget, seed, folder, aboutMachines(conditions))
                     .run(json ? err : out, out, json);
         }
         Check outages = new Check(conditions, asked.timeouts(), demanded, Optional.ofNullable(longestOutage));
-        return new TuneCheck(outages, chosenWay, budget, seed, folder, busy()).run(json ? err : out, out, json);
+        return new TuneCheck(outages, chosenWay, budget, seed, folder, aboutMachines(conditions))
+                .run(json ? err : out, out, json);
+    }
+
+    private Conditions conditions() throws IOException {
+        if (!List.of("local", "ssh").contains(environment)) {
+            throw new UsageException("--env (" + environment + ") must be local or ssh");
+        }
+        for (String imposed : List.of("--rtt", "--jitter", "--loss", "--disk-delay")) {
+            if (environment.equals("ssh") && spec.commandLine().getParseResult().hasMatchedOption(imposed)) {
+                throw new UsageException(imposed
+                        + " has no effect with --env ssh (your machines are measured as they are); leave it out");
+            }
+        }
+        try {
+            int count = nodes != null ? nodes : Math.max(3, hosts.size());
+            RunConfiguration.checkHosts(environment, hosts, count);
+            Conditions asked = new Conditions(
+                    system,
+                    count,
+                    roundTrip,
+                    jitter,
+                    SimulateCommand.share(loss),
+                    diskDelay,
+                    settings,
+                    Optional.ofNullable(program),
+                    Optional.empty());
+            if (!settings.isEmpty()) {
+                var unused = asked.create(Map.of()); // refuses what it does not know
+            }
+            return hosts.isEmpty() ? asked : asked.measuredOn(hosts);
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(String.valueOf(e.getMessage()));
+        }
     }
 
     private static SessionCheck session(Conditions conditions, Timeouts timeouts, Duration session, Duration ridden) {
@@ -219,7 +256,7 @@ public final class TuneCommand extends Subcommand {
         Optional<Path> interrupted = plan.unfinished(runs.resolve("tune"));
         interrupted.ifPresent(before -> progress.println("continuing " + before + "; delete it to start again"));
         Path folder = interrupted.orElse(fresh);
-        String machine = busy();
+        String machine = aboutMachines(plan.conditions());
         plan.keep(folder);
         Tuning tuning = new Tuning(plan.conditions(), plan.pause(), plan.way(), budget, folder, seed, line -> {
             progress.println(line);
@@ -236,6 +273,18 @@ public final class TuneCommand extends Subcommand {
         out.print(json ? answer.json() : "\n" + answer.text() + "\npage    " + page + "\n");
         out.flush();
         return ExitCode.of(found.verdict()).number();
+    }
+
+    private static String aboutMachines(Conditions conditions) {
+        return conditions.machines().isEmpty()
+                ? busy()
+                : String.format(
+                        Locale.ROOT,
+                        "Nothing was imposed on %s. Measured there before the nodes started: a round trip takes %.2f ms on average between the"
+                                + " slowest pair, and a sync %.2f ms on the slowest disk.",
+                        conditions.place(),
+                        TuneJson.millis(conditions.roundTrip().plus(conditions.jitter())),
+                        TuneJson.millis(conditions.sync()));
     }
 
     /** What other programs on this machine do to the measurement, in a sentence; empty when they leave a processor free. */

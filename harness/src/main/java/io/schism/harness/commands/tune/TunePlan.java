@@ -28,7 +28,7 @@ record TunePlan(Conditions conditions, String software, Duration pause, Way way,
             Path plan = folder.resolve(NAME);
             if (Files.exists(plan)
                     && !Files.exists(folder.resolve(TuneCommand.RESULT))
-                    && Files.readString(plan).equals(toString())) {
+                    && Files.readString(plan).equals(text())) {
                 return Optional.of(folder);
             }
         }
@@ -37,6 +37,10 @@ record TunePlan(Conditions conditions, String software, Duration pause, Way way,
 
     void keep(Path folder) throws IOException {
         Files.createDirectories(folder);
-        Files.writeString(folder.resolve(NAME), toString());
+        Files.writeString(folder.resolve(NAME), text());
+    }
+
+    private String text() {
+        return List.of(conditions.asked(), software, pause, way, budget, seed).toString();
     }
 }

@@ -33,8 +33,8 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
         if (!wrong.isEmpty()) {
             return tell(new Judgement(Verdict.INVALID, wrong), null, out, json);
         }
-        progress.println("keeping leases of " + TuneCheck.software(check.conditions(), check.timeouts())
-                + " on this machine alive for " + Timeouts.words(budget) + "; " + folder);
+        progress.println("keeping leases of " + TuneCheck.software(check.conditions(), check.timeouts()) + " on "
+                + check.conditions().place() + " alive for " + Timeouts.words(budget) + "; " + folder);
         progress.flush();
         LivingClients.Found found;
         Thread measuring = Thread.currentThread();

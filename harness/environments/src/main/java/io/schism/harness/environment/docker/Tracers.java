@@ -7,12 +7,10 @@ import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.docker.pod.ExecSession;
 import io.schism.harness.environment.docker.pod.Pod;
 import io.schism.harness.environment.machine.MachineShell;
+import io.schism.harness.environment.machine.ShellProcess;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -107,14 +105,13 @@ final class Tracers {
     /**
      * The first process of a container, seen from a side container in its process namespace. Its memory is {@code /proc/1/mem}. It must be stopped
      * from outside, because it ignores SIGSTOP from its own namespace: by a signal where it is visible on this machine, which takes a millisecond
-     * or two, else by the engine's freezer, which takes thirty. The shell reads files itself where it can, which is faster than a program.
+     * or two, else by the engine's freezer, which takes thirty.
      */
-    private static final class TracedProcess implements TargetProcess {
+    private static final class TracedProcess extends ShellProcess {
         private static final long STOPS_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(5);
 
         private final Pod pod;
         private final long pid;
-        private final MachineShell shell;
         private final Freezer freezer;
         private final HostProcesses host;
 
@@ -123,49 +120,11 @@ final class Tracers {
          * @param pid the process as the engine's machine numbers it
          */
         TracedProcess(Pod pod, long pid, MachineShell shell, Freezer freezer, HostProcesses host) {
+            super(shell, 1);
             this.pod = pod;
             this.pid = pid;
-            this.shell = shell;
             this.freezer = freezer;
             this.host = host;
-        }
-
-        @Override
-        public AddressRange vdso() throws IOException {
-            String line = shell.run(
-                    "while read -r line; do case $line in *'[vdso]') echo \"$line\";; esac; done </proc/1/maps");
-            if (!line.endsWith("[vdso]")) {
-                throw new IOException(this + " has no vDSO; the kernel was started with vdso=0");
-            }
-            String[] ends = line.substring(0, line.indexOf(' ')).split("-", 2);
-            return new AddressRange(Long.parseUnsignedLong(ends[0], 16), Long.parseUnsignedLong(ends[1], 16));
-        }
-
-        @Override
-        public byte[] read(long address, int length) throws IOException {
-            String answer = shell.run("set -o pipefail; dd if=/proc/1/mem bs=" + length + " count=1 skip=" + address
-                    + " iflag=skip_bytes,fullblock status=none | base64 -w 0");
-            byte[] bytes = decoded(answer);
-            if (bytes.length != length) {
-                throw new IOException("read " + bytes.length + " of " + length + " bytes at "
-                        + Long.toHexString(address) + " of " + this);
-            }
-            return bytes;
-        }
-
-        private byte[] decoded(String answer) throws IOException {
-            try {
-                return Base64.getDecoder().decode(answer);
-            } catch (IllegalArgumentException words) {
-                throw new IOException("memory of " + this + " cannot be read: " + answer, words);
-            }
-        }
-
-        @Override
-        public void write(long address, byte[] bytes) {
-            shell.run("set -o pipefail; base64 -d <<<'" + Base64.getEncoder().encodeToString(bytes)
-                    + "' | dd of=/proc/1/mem bs=" + bytes.length + " seek=" + address
-                    + " iflag=fullblock oflag=seek_bytes conv=notrunc status=none");
         }
 
         @Override
@@ -173,23 +132,23 @@ final class Tracers {
             Optional<Boolean> before = freezer.frozen(pod.container()) ? Optional.empty() : host.stopped(pid, pod);
             if (before.isPresent()) {
                 if (before.get()) {
-                    return new StoppedUntilReleased(() -> {});
+                    return stoppedUntil(() -> {});
                 }
                 if (host.signal("STOP", pid, pod)) {
-                    StoppedUntilReleased stopped = new StoppedUntilReleased(() -> host.signal("CONT", pid, pod));
+                    Stopped stopped = stoppedUntil(() -> host.signal("CONT", pid, pod));
                     awaitStopped(stopped);
                     return stopped;
                 }
             }
             boolean frozenByUs = freezer.freeze(pod.container());
-            return new StoppedUntilReleased(() -> {
+            return stoppedUntil(() -> {
                 if (frozenByUs) {
                     freezer.thaw(pod.container());
                 }
             });
         }
 
-        private void awaitStopped(StoppedUntilReleased stopped) throws IOException {
+        private void awaitStopped(Stopped stopped) throws IOException {
             long deadline = System.nanoTime() + STOPS_WITHIN_NANOS;
             while (!host.stopped(pid, pod).orElse(true)) { // if it has ended, reading its memory fails
                 if (System.nanoTime() > deadline) {
@@ -197,40 +156,6 @@ final class Tracers {
                     throw new IOException(this + " did not stop within 5 s of SIGSTOP");
                 }
                 Thread.onSpinWait();
-            }
-        }
-
-        private final class StoppedUntilReleased implements Stopped {
-            private final Runnable release;
-
-            StoppedUntilReleased(Runnable release) {
-                this.release = release;
-            }
-
-            @Override
-            public List<Long> programCounters() throws IOException {
-                List<Long> counters = new ArrayList<>();
-                for (String line : shell.run(
-                                "for task in /proc/1/task/*/syscall; do read -r line <$task || break; echo \"$line\"; done")
-                        .lines()
-                        .toList()) {
-                    counters.add(counter(line));
-                }
-                return counters;
-            }
-
-            @Override
-            public void close() {
-                release.run();
-            }
-        }
-
-        private long counter(String line) throws IOException {
-            try {
-                return Long.decode(line.substring(line.lastIndexOf(' ') + 1));
-            } catch (NumberFormatException running) {
-                throw new IOException(
-                        "a thread of " + this + " does not stand still although it was stopped: " + line, running);
             }
         }
 

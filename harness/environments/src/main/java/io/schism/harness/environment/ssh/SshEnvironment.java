@@ -26,13 +26,17 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Nodes on machines of the user's, one on each, reached by {@code ssh}. Nothing is changed on any of them before all have agreed. A guard on each
@@ -41,6 +45,7 @@ import java.util.concurrent.CompletableFuture;
 public final class SshEnvironment implements Environment {
     private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(2);
     private static final int REACHABLE_MILLIS = 3_000;
+    private static final int SAMPLES = 30;
 
     private final SshMachines machines;
     private final List<Node> nodes;
@@ -52,6 +57,7 @@ public final class SshEnvironment implements Environment {
     private final SshProcesses processes;
     private final SshProvisioning provisioning;
     private final NodeLogs logs;
+    private final AtomicBoolean closed = new AtomicBoolean();
     /** Completed with the reason when a machine is gone for good; cancelled when the run ends. */
     private final CompletableFuture<String> lost = new CompletableFuture<>();
 
@@ -79,7 +85,7 @@ public final class SshEnvironment implements Environment {
         roots = new RootFolders(options.recipes(), options.narrator());
         groups = new SshGroups(machines.all(), options.run());
         cpu = new CpuLimits(groups::quotas);
-        processes = new SshProcesses(this::machine, this::site, sites(), roots, groups);
+        processes = new SshProcesses(this::machine, this::site, sites(), roots, groups, options.monotonicRefusal());
         provisioning = new SshProvisioning(
                 this::machine,
                 this::site,
@@ -116,7 +122,7 @@ public final class SshEnvironment implements Environment {
             try (Socket socket = new Socket()) {
                 socket.connect(new InetSocketAddress(machine.address(), SshMachine.CLIENT_PORT), REACHABLE_MILLIS);
             } catch (ConnectException refused) {
-                continue; // by the machine itself: nothing listens there yet
+                // By the machine itself: nothing listens there yet.
             } catch (IOException e) {
                 throw new EnvironmentException(
                         machine.host() + ": clients on this machine do not reach " + machine.address() + ":"
@@ -135,6 +141,45 @@ public final class SshEnvironment implements Environment {
                         + " between them");
             }
         });
+    }
+
+    /**
+     * How fast the machines of the nodes are. Each figure is that of the slowest pair or disk.
+     *
+     * @param roundTrip the shortest round trip between two of them
+     * @param jitter how much longer a round trip takes on average
+     * @param sync the mean time of a small write with its sync
+     */
+    public record Speed(Duration roundTrip, Duration jitter, Duration sync) {}
+
+    /**
+     * Measures network and disks; needs two nodes or more.
+     *
+     * @throws EnvironmentException when a machine cannot do that
+     */
+    public Speed measure() {
+        List<LongSummaryStatistics> pairs = new ArrayList<>();
+        long sync = 0;
+        try {
+            for (Node from : nodes) {
+                sync = Math.max(sync, Long.parseLong(machine(from).run("sync_time", SAMPLES)));
+                for (Node to : nodes.subList(0, nodes.indexOf(from))) {
+                    pairs.add(machine(from)
+                            .run("round_trips", machine(to).address(), SshMachine.PROBE_PORT, SAMPLES)
+                            .lines()
+                            .mapToLong(Long::parseLong)
+                            .summaryStatistics());
+                }
+            }
+        } catch (FaultException e) {
+            throw new EnvironmentException("the machines could not be measured: " + e.getMessage(), e);
+        }
+        LongSummaryStatistics slowest =
+                Collections.max(pairs, Comparator.comparingDouble(LongSummaryStatistics::getAverage));
+        return new Speed(
+                Duration.of(slowest.getMin(), ChronoUnit.MICROS),
+                Duration.of(Math.round(slowest.getAverage()) - slowest.getMin(), ChronoUnit.MICROS),
+                Duration.of(sync, ChronoUnit.MICROS));
     }
 
     private SshMachine machine(Node node) {
@@ -215,7 +260,7 @@ public final class SshEnvironment implements Environment {
 
     @Override
     public Optional<ClockControl> clocks() {
-        return Optional.empty();
+        return Optional.of(processes.clocks());
     }
 
     @Override
@@ -260,6 +305,9 @@ public final class SshEnvironment implements Environment {
 
     @Override
     public void close() {
+        if (closed.getAndSet(true)) {
+            return;
+        }
         lost.cancel(false);
         processes.end();
         roots.close();

@@ -46,6 +46,10 @@ final class SshGroups {
         there.make();
     }
 
+    boolean frozen(Node node) {
+        return of(node).frozen(node);
+    }
+
     /** In version 1 a frozen process cannot even die. */
     void thaw(Node node) {
         of(node).thaw(node);

@@ -5,7 +5,6 @@ import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -102,7 +101,7 @@ final class SshMachines implements AutoCloseable {
      */
     @Override
     public void close() {
-        Map<String, String> left = new HashMap<>();
+        Map<String, String> left = new ConcurrentHashMap<>();
         onEach(all(), machine -> {
             try {
                 machine.close();

@@ -3,6 +3,7 @@ package io.schism.harness.environment.ssh;
 import io.schism.harness.environment.docker.image.Recipe;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -14,6 +15,7 @@ import java.util.function.Function;
  * @param nodes how many of them have a node at the beginning; the others are for nodes that join
  * @param logs folder of the run that receives one folder of logs a node
  * @param recipes what is needed to run a program of this machine elsewhere
+ * @param monotonicRefusal why the monotonic clock of this system should be left alone, or empty
  * @param narrator told in a line what takes long
  */
 public record SshOptions(
@@ -22,6 +24,7 @@ public record SshOptions(
         int nodes,
         Path logs,
         Function<String, Recipe> recipes,
+        Optional<String> monotonicRefusal,
         Consumer<String> narrator) {
     public SshOptions {
         hosts = List.copyOf(hosts);

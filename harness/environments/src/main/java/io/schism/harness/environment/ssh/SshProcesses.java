@@ -1,5 +1,6 @@
 package io.schism.harness.environment.ssh;
 
+import io.schism.harness.clock.VdsoClocks;
 import io.schism.harness.environment.Launch;
 import io.schism.harness.environment.Launcher;
 import io.schism.harness.environment.Site;
@@ -25,6 +26,8 @@ final class SshProcesses implements ProcessControl {
     private final List<Site> founders;
     private final RootFolders roots;
     private final SshGroups groups;
+    private final VdsoClocks clocks;
+    private final Map<Node, Optional<String>> clockRefusals = new ConcurrentHashMap<>();
     /** Where the programs are that each node has now. */
     private final Map<Node, String> rootFolders = new ConcurrentHashMap<>();
 
@@ -36,12 +39,38 @@ final class SshProcesses implements ProcessControl {
             Function<Node, Site> sites,
             List<Site> founders,
             RootFolders roots,
-            SshGroups groups) {
+            SshGroups groups,
+            Optional<String> monotonicRefusal) {
         this.machines = machines;
         this.sites = sites;
         this.founders = List.copyOf(founders);
         this.roots = roots;
         this.groups = groups;
+        this.clocks = new VdsoClocks(
+                node -> pid(node).map(pid -> new SshProcess(machines.apply(node), pid, () -> groups.frozen(node))),
+                this::undisturbed,
+                this::clockRefusal,
+                monotonicRefusal);
+    }
+
+    /** The clocks of the processes; those of the machines never change. */
+    VdsoClocks clocks() {
+        return clocks;
+    }
+
+    private void undisturbed(Node node, Runnable work) {
+        synchronized (machines.apply(node)) {
+            work.run();
+        }
+    }
+
+    private Optional<String> clockRefusal() {
+        return founders.stream()
+                .flatMap(site ->
+                        clockRefusals
+                                .computeIfAbsent(site.node(), node -> SshProcess.clockRefusal(machines.apply(node)))
+                                .stream())
+                .findFirst();
     }
 
     void launcher(Launcher starter) {
@@ -107,6 +136,7 @@ final class SshProcesses implements ProcessControl {
                 throw new FaultException(node + " ended at once on " + machine.host() + ": "
                         + machine.run("recent", 3).replace('\n', ' '));
             }
+            clocks.started(node);
         }
     }
 

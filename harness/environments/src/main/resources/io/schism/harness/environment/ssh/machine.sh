@@ -42,15 +42,63 @@ facts() {
   fi
 }
 
+# Whether no thread of this process runs.
+still() {
+  local task line
+  for task in "/proc/$1/task"/*/stat; do
+    { read -r line <"$task"; } 2>/dev/null || continue
+    [[ ${line##*) } == [TtZX]* ]] || return 1
+  done
+}
+
 # What the node does: DEAD, or RUNNING or PAUSED and its process identifier.
 state() {
-  local task line word=PAUSED
   alive "$run/node" || { echo DEAD; return; }
-  for task in "/proc/$pid/task"/*/stat; do
-    { read -r line <"$task"; } 2>/dev/null || continue
-    [[ ${line##*) } == [TtZX]* ]] || word=RUNNING
+  still "$pid" && echo "PAUSED $pid" || echo "RUNNING $pid"
+}
+
+# signal NAME PID; the process may have ended.
+signal() {
+  kill -"$1" "$2" 2>/dev/null || true
+}
+
+# Stops a process. Prints "stopped", unless it stood still before.
+suspend_process() {
+  local i
+  still "$1" && return
+  kill -STOP "$1" || return
+  for ((i = 0; i < 1000; i++)); do
+    still "$1" && echo stopped && return
+    sleep 0.005
   done
-  echo "$word $pid"
+  signal CONT "$1"
+  false
+}
+
+# Starts a process to try things on, and prints its identifier. It ends within 30 s, even if it was left stopped.
+sleeper() {
+  local child name
+  read -r child < <(exec timeout -s KILL 30 sh -c 'echo $$; exec sleep 30' 2>/dev/null)
+  while read -r name <"/proc/$child/comm" && [ "$name" != sleep ]; do sleep 0.01; done
+  echo "$child"
+}
+
+# round_trips ADDRESS PORT NUMBER: the microseconds until a port refuses, a line for each try.
+round_trips() {
+  local i from
+  for ((i = 0; i < $3; i++)); do
+    from=$EPOCHREALTIME
+    { true >"/dev/tcp/$1/$2"; } 2>/dev/null
+    echo $((${EPOCHREALTIME/[.,]/} - ${from/[.,]/}))
+  done
+}
+
+# The mean microseconds of so many small writes, each synced, on the disk of the node.
+sync_time() {
+  local from=$EPOCHREALTIME
+  dd if=/dev/zero of="$run/synced" bs=4096 count="$1" oflag=dsync status=none || return
+  echo $(((${EPOCHREALTIME/[.,]/} - ${from/[.,]/}) / $1))
+  rm "$run/synced"
 }
 
 # Waits up to so many seconds until the state of the node begins like this, and prints the last one seen.

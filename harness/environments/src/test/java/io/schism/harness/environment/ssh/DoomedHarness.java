@@ -10,6 +10,7 @@ import io.schism.nemesis.target.Node;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -25,6 +26,7 @@ final class DoomedHarness {
                 hosts.size(),
                 logs,
                 program -> Recipe.ofPrograms("sleeper", "1", List.of(Path.of(program))),
+                Optional.empty(),
                 line -> {});
     }
 

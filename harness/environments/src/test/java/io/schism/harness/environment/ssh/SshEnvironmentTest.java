@@ -2,9 +2,12 @@ package io.schism.harness.environment.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.harness.Await;
+import io.schism.harness.clock.VdsoProbe;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.NetworkControl.Imposed;
@@ -14,6 +17,7 @@ import io.schism.nemesis.target.ProcessControl.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -104,6 +108,26 @@ final class SshEnvironmentTest {
             assertThat(processes.pid(N1).orElseThrow()).isNotEqualTo(first);
             processes.terminate(N1);
             assertThat(processes.state(N1)).isEqualTo(State.DEAD);
+        }
+    }
+
+    @Test
+    void givesANodeAClockOfItsOwnThatSurvivesPausesAndRestarts() {
+        try (SshEnvironment environment = environment("m1")) {
+            ClockControl clocks = environment.clocks().orElseThrow();
+            assumeTrue(VdsoProbe.refusal().isEmpty(), "needs a kernel that lets the vDSO be changed");
+            assertThat(clocks.refusal()).isEmpty();
+            environment.start((site, all) -> DoomedHarness.sleep());
+            ProcessControl processes = environment.processes();
+
+            processes.pause(N1);
+            clocks.skew(N1, new ClockControl.Skew(Duration.ofHours(1), 0), ClockControl.Skew.NONE);
+            assertThat(processes.state(N1)).isEqualTo(State.PAUSED);
+
+            processes.kill(N1);
+            processes.start(N1);
+            assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
+            assertThat(clocks.offset(N1)).isBetween(Duration.ofMinutes(59), Duration.ofMinutes(61));
         }
     }
 

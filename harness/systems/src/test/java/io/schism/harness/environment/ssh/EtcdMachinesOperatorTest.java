@@ -49,6 +49,7 @@ final class EtcdMachinesOperatorTest extends OperatorContract {
                         3,
                         directory,
                         program -> system().recipe(Optional.of(program)),
+                        Optional.empty(),
                         line -> {}));
     }
 

@@ -1,0 +1,106 @@
+package io.schism.harness.environment.machine;
+
+import io.schism.harness.clock.TargetProcess;
+import io.schism.nemesis.FaultException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/** A process whose memory is read and written through a shell on its machine. The shell reads files itself where it can, which is faster than a program. */
+public abstract class ShellProcess implements TargetProcess {
+    private final MachineShell shell;
+    private final String folder;
+
+    /** {@code pid} is its number as that shell sees it. */
+    protected ShellProcess(MachineShell shell, long pid) {
+        this.shell = shell;
+        this.folder = "/proc/" + pid;
+    }
+
+    /** Fails as reading a file would, so that callers see a process that has died meanwhile. */
+    private String run(String command) throws IOException {
+        try {
+            return shell.run(command);
+        } catch (FaultException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public AddressRange vdso() throws IOException {
+        String line =
+                run("while read -r line; do case $line in *'[vdso]') echo \"$line\";; esac; done <" + folder + "/maps");
+        if (!line.endsWith("[vdso]")) {
+            throw new IOException(this + " has no vDSO; the kernel was started with vdso=0");
+        }
+        String[] ends = line.substring(0, line.indexOf(' ')).split("-", 2);
+        return new AddressRange(Long.parseUnsignedLong(ends[0], 16), Long.parseUnsignedLong(ends[1], 16));
+    }
+
+    @Override
+    public byte[] read(long address, int length) throws IOException {
+        String answer = run("(set -o pipefail; dd if=" + folder + "/mem bs=" + length + " count=1 skip=" + address
+                + " iflag=skip_bytes,fullblock status=none | base64 -w 0)");
+        byte[] bytes = decoded(answer);
+        if (bytes.length != length) {
+            throw new IOException("read " + bytes.length + " of " + length + " bytes at " + Long.toHexString(address)
+                    + " of " + this);
+        }
+        return bytes;
+    }
+
+    private byte[] decoded(String answer) throws IOException {
+        try {
+            return Base64.getDecoder().decode(answer);
+        } catch (IllegalArgumentException words) {
+            throw new IOException("memory of " + this + " cannot be read: " + answer, words);
+        }
+    }
+
+    @Override
+    public void write(long address, byte[] bytes) throws IOException {
+        run("(set -o pipefail; base64 -d <<<'" + Base64.getEncoder().encodeToString(bytes)
+                + "' | dd of=" + folder + "/mem bs=" + bytes.length + " seek=" + address
+                + " iflag=fullblock oflag=seek_bytes conv=notrunc status=none)");
+    }
+
+    /** The stopped process; closing the answer runs {@code release}. */
+    protected final Stopped stoppedUntil(Runnable release) {
+        return new StoppedUntilReleased(release);
+    }
+
+    private final class StoppedUntilReleased implements Stopped {
+        private final Runnable release;
+
+        StoppedUntilReleased(Runnable release) {
+            this.release = release;
+        }
+
+        @Override
+        public List<Long> programCounters() throws IOException {
+            List<Long> counters = new ArrayList<>();
+            for (String line : run("for task in " + folder
+                            + "/task/*/syscall; do read -r line <$task || break; echo \"$line\"; done")
+                    .lines()
+                    .toList()) {
+                counters.add(counter(line));
+            }
+            return counters;
+        }
+
+        @Override
+        public void close() {
+            release.run();
+        }
+    }
+
+    private long counter(String line) throws IOException {
+        try {
+            return Long.decode(line.substring(line.lastIndexOf(' ') + 1));
+        } catch (NumberFormatException running) {
+            throw new IOException(
+                    "a thread of " + this + " does not stand still although it was stopped: " + line, running);
+        }
+    }
+}

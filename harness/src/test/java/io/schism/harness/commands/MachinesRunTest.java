@@ -1,0 +1,54 @@
+package io.schism.harness.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.schism.harness.Needs;
+import io.schism.harness.environment.ssh.TestMachines;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole commands with {@code --env ssh}, on machines made of network namespaces. */
+@Timeout(300)
+class MachinesRunTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void convictsStaleReadsAndPassesTheHealthyTwin() throws Exception {
+        Needs.etcd();
+        String run =
+                "test --system etcd --faults partition:one,clock:bump --fault-interval 2s --time-limit 10s --seed 1";
+        try (TestMachines machines = new TestMachines(folder, 3)) {
+            String before = machines.traces("m1");
+
+            assertThat(schism(machines, run + " --set read=serializable")).contains("INVALID  register on etcd");
+            assertThat(schism(machines, run)).contains("\nVALID  register on etcd");
+            assertThat(machines.traces("m1")).isEqualTo(before);
+        }
+    }
+
+    @Test
+    void tuneMeasuresTheMachinesAndImposesNothing() throws Exception {
+        Needs.etcd();
+        try (TestMachines machines = new TestMachines(folder, 3)) {
+            assertThat(schism(machines, "tune --check heartbeat=50ms,election-timeout=500ms --budget 10s"))
+                    .contains("losing the leader stops writes for", "Nothing was imposed on m1, m2, m3");
+        }
+    }
+
+    private String schism(TestMachines machines, String words) throws Exception {
+        List<String> arguments = new ArrayList<>(List.of(words.split(" ")));
+        arguments.addAll(List.of(
+                "--env",
+                "ssh",
+                "--hosts",
+                "m1,m2,m3",
+                "--runs",
+                folder.resolve("runs").toString()));
+        return OwnJvm.output(machines.variables(), arguments.toArray(String[]::new));
+    }
+}
