@@ -8,7 +8,6 @@ import io.schism.harness.commands.tune.TuneCommand;
 import io.schism.harness.custom.OwnSystems;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.run.Version;
-import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.store.RunStoreException;
 import java.io.PrintWriter;
@@ -78,7 +77,7 @@ public final class Main implements Runnable {
             })
     void with(String path) {
         try {
-            Systems.add(OwnSystems.in(path));
+            OwnSystems.install(path);
             before = List.of("--with", path);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);

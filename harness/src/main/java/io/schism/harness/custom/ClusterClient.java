@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code append}, {@code wr}</td><td>{@code txn} list of {@code [f, key, number]}, where f is {@code r}, {@code append} or {@code w}</td>
  * <td>for each in turn what was read: a list of numbers, or for {@code wr} one number or null; what stands for writes is ignored</td></tr>
  * <tr><td>{@code unique-ids}</td><td>{@code generate}</td><td>the identifier</td></tr>
+ * <tr><td>{@code fencing}</td><td>{@code acquire} name of a lock: take it, then release it</td><td>its fencing token, a number</td></tr>
  * <tr><td>a class of your own</td><td>the name of its method, with a key and the method's arguments</td><td>what the method returns</td></tr>
  * </table>
  *

@@ -1,12 +1,15 @@
 package io.schism.harness.custom;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.system.Settings;
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.SystemType;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.workloads.SessionWorkload;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A cluster of the user's own as a type of system.
@@ -27,7 +30,18 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
 
     @Override
     public List<Parameter<?>> settings() {
-        return List.of();
+        Map<String, String> defaults = cluster instanceof ProcessCluster processes ? processes.settings() : Map.of();
+        return new TreeMap<>(defaults)
+                .entrySet().stream()
+                        .<Parameter<?>>map(
+                                each -> Parameter.text(each.getKey(), each.getValue(), "A setting of " + name + "."))
+                        .toList();
+    }
+
+    /** Nobody knows which other operations its client can do. */
+    @Override
+    public List<SessionWorkload> nightlyWorkloads() {
+        return workloads.subList(0, 1);
     }
 
     @Override
@@ -45,8 +59,11 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
         cluster.missing().ifPresent(why -> {
             throw new EnvironmentException(name + " cannot run here: " + why);
         });
-        return cluster instanceof ProcessCluster processes
-                ? new ProcessSystem(name, processes)
-                : new CustomSystem(name, cluster, runs);
+        Settings settings = Settings.of(settings(), options.settings());
+        if (cluster instanceof ProcessCluster processes) {
+            processes.set(settings.all());
+            return new ProcessSystem(name, processes);
+        }
+        return new CustomSystem(name, cluster, runs);
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Enumeration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 final class OwnClasses extends URLClassLoader {
     private static final String CLASS = ".class";
     private static final String OURS = "io.schism.";
+    private static final String SERVICES = "META-INF/services/";
 
     private final List<Path> entries;
     /** Those entries that are the user's own, not libraries. */
@@ -176,6 +178,14 @@ final class OwnClasses extends URLClassLoader {
             }
             return loaded;
         }
+    }
+
+    /** A library of the user's sees only the user's providers: ours implement our copy of its interface, and SLF4J complains about that. */
+    @Override
+    public Enumeration<URL> getResources(String name) throws IOException {
+        String service = name.startsWith(SERVICES) ? name.substring(SERVICES.length()) : OURS;
+        boolean theirs = !service.startsWith(OURS) && findResource(service.replace('.', '/') + CLASS) != null;
+        return theirs ? findResources(name) : super.getResources(name);
     }
 
     private Class<?> ownOrShared(String name) throws ClassNotFoundException {

@@ -1,45 +1,71 @@
 package io.schism.harness.custom;
 
 import io.schism.harness.system.SystemType;
+import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.catalog.FaultProvider;
+import io.schism.workloads.SessionWorkload;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.util.List;
 import java.util.Locale;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.stream.Stream;
 
 /** Systems of the user's own for the command line. */
 public final class OwnSystems {
     private OwnSystems() {}
 
     /**
-     * The clusters in a jar or a folder of classes as systems: {@code MyStore} is called {@code my-store}.
+     * Makes what a jar or a folder of classes brings known to all commands: its clusters, and the systems and faults that it names in
+     * {@code META-INF/services}. A cluster {@code MyStore} is called {@code my-store}.
      *
      * @param path several are separated as in a class path
-     * @throws IllegalArgumentException when there is none, or one cannot be made, in one line with the mend
+     * @throws IllegalArgumentException when it brings nothing, or something cannot be made, in one line with the mend
      */
-    public static List<SystemType> in(String path) {
+    public static void install(String path) {
         OwnClasses classes = OwnClasses.of(path);
-        List<SystemType> systems = classes.clusters().stream()
-                .map(OwnSystems::made)
-                .map(OwnSystems::system)
-                .toList();
-        if (systems.isEmpty()) {
+        try {
+            List<SystemType> systems = in(classes);
+            if (provided(FaultProvider.class, classes).isEmpty() && systems.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "--with (" + path
+                                + ") has no cluster; write a public class that extends ProcessCluster and has a constructor without arguments");
+            }
+            Systems.add(systems);
+            FaultCatalog.findProvidersIn(classes);
+        } catch (ServiceConfigurationError e) {
             throw new IllegalArgumentException(
-                    "--with (" + path
-                            + ") has no cluster; write a public class that extends ProcessCluster and has a constructor without arguments");
+                    "--with (" + path + "): " + e.getMessage() + "; correct its META-INF/services", e);
         }
-        return systems;
+    }
+
+    static List<SystemType> in(OwnClasses classes) {
+        return Stream.concat(
+                        classes.clusters().stream().map(OwnSystems::made).map(OwnSystems::system),
+                        provided(SystemType.class, classes).stream())
+                .toList();
+    }
+
+    private static <T> List<T> provided(Class<T> service, OwnClasses classes) {
+        return ServiceLoader.load(service, classes).stream()
+                .filter(provider -> classes.equals(provider.type().getClassLoader()))
+                .map(ServiceLoader.Provider::get)
+                .toList();
     }
 
     private static SystemType system(Cluster cluster) {
         // A cluster that goes on running has the keys of earlier runs.
         String prefix = "run" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
-        return new CustomType(
-                word(cluster.getClass()),
-                cluster,
-                Specification.NAMES.stream()
-                        .map(name -> Specification.named(name).workload(prefix))
-                        .toList(),
-                false);
+        return new CustomType(word(cluster.getClass()), cluster, workloads(prefix), false);
+    }
+
+    /** The workloads of such systems, for keys that begin with this prefix. */
+    public static List<SessionWorkload> workloads(String prefix) {
+        return Specification.NAMES.stream()
+                .map(name -> Specification.named(name).workload(prefix))
+                .toList();
     }
 
     /** {@code MyStore} is {@code my-store}. */

@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 public abstract class ProcessCluster implements Cluster {
     private volatile @Nullable Environment environment;
+    private volatile Map<String, String> given = Map.of();
     /** Of the nodes that were started, by name. */
     private final Map<String, Integer> clientPorts = new ConcurrentHashMap<>();
 
@@ -49,6 +50,28 @@ public abstract class ProcessCluster implements Cluster {
     /** Variables that a node gets beside those of this program; none by default. */
     protected Map<String, String> environment(ProcessNode node) {
         return Map.of();
+    }
+
+    /** What {@code --set NAME=VALUE} can set: each name with its default. None by default. */
+    protected Map<String, String> settings() {
+        return Map.of();
+    }
+
+    /**
+     * The value that one of the {@link #settings} has in this run.
+     *
+     * @throws IllegalArgumentException when there is no such setting
+     */
+    public final String setting(String name) {
+        String usual = settings().get(name);
+        if (usual == null) {
+            throw new IllegalArgumentException("there is no setting " + name + "; give it a default in settings()");
+        }
+        return given.getOrDefault(name, usual);
+    }
+
+    final void set(Map<String, String> values) {
+        given = Map.copyOf(values);
     }
 
     /** How many ports a node opens for the other nodes; 1 by default. */

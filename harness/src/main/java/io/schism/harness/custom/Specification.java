@@ -8,7 +8,7 @@ import java.util.List;
 @FunctionalInterface
 interface Specification {
     /** Those workloads of Schism whose operations mean the same for any system. */
-    List<String> NAMES = List.of("register", "set", "counter", "append", "wr", "unique-ids");
+    List<String> NAMES = List.of("register", "set", "counter", "append", "wr", "unique-ids", FencingWorkload.NAME);
 
     /**
      * The workload.
@@ -23,6 +23,9 @@ interface Specification {
             throw new IllegalArgumentException("workload (" + name
                     + ") does not fit clusters of your own; choose one of " + String.join(", ", NAMES)
                     + ", or give a specification class");
+        }
+        if (name.equals(FencingWorkload.NAME)) {
+            return FencingWorkload::new;
         }
         return prefix -> new NamedWorkload(Workloads.named(name), prefix);
     }

@@ -37,7 +37,7 @@ class OwnSystemsTest {
 
     @Test
     void aClusterIsNamedAfterItsClass() {
-        assertThat(OwnSystems.in(classes.toString()))
+        assertThat(OwnSystems.in(OwnClasses.of(classes.toString())))
                 .extracting(SystemType::name)
                 .containsExactly("my-store");
     }
@@ -46,7 +46,7 @@ class OwnSystemsTest {
     void saysWhichLibraryIsMissing() throws IOException {
         Files.delete(classes.resolve("Library.class"));
 
-        assertThatThrownBy(() -> OwnSystems.in(classes.toString()))
+        assertThatThrownBy(() -> OwnSystems.in(OwnClasses.of(classes.toString())))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContainingAll("MyStore cannot be loaded", "Library", "copy-dependencies");
     }

@@ -16,12 +16,15 @@ import io.schism.nemesis.target.Control;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** All faults there are. Immutable; wrong names end in an {@link IllegalArgumentException} of one line that lists the right ones. */
 public final class FaultCatalog {
+    private static volatile ClassLoader providers = FaultCatalog.class.getClassLoader();
+
     private final List<FaultFamily> families;
 
     /** A catalog of these families, names unique. */
@@ -35,7 +38,12 @@ public final class FaultCatalog {
         }
     }
 
-    /** Everything that ships with Schism. */
+    /** From now on {@link #standard} looks for each {@link FaultProvider} with this loader, which has the class path as its parent. */
+    public static void findProvidersIn(ClassLoader loader) {
+        providers = loader;
+    }
+
+    /** Everything that ships with Schism, and what each {@link FaultProvider} brings. */
     public static FaultCatalog standard() {
         List<FaultFamily> families = new ArrayList<>();
         families.addAll(NetworkFaults.families());
@@ -43,6 +51,7 @@ public final class FaultCatalog {
         families.addAll(ClockFaults.families());
         families.addAll(DiskFaults.families());
         families.addAll(OperatorFaults.families());
+        ServiceLoader.load(FaultProvider.class, providers).forEach(provider -> families.addAll(provider.families()));
         return new FaultCatalog(families);
     }
 

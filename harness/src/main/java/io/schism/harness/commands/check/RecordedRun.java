@@ -9,6 +9,7 @@ import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.replica.ReplicaConsistency;
 import io.schism.harness.commands.console.UsageException;
+import io.schism.harness.custom.OwnSystems;
 import io.schism.harness.run.CombinedChecker;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.results.RunInfo;
@@ -87,13 +88,12 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
                 .orElse(checker);
     }
 
-    /** The system's own of this name, or else any: a system that a run names may be unknown here. */
+    /** The system's own of this name, or else any. A system that is unknown here was given by {@code --with} or in JUnit. */
     private static Optional<SessionWorkload> workload(RunInfo info) {
-        return Stream.concat(
-                        Systems.all().stream()
-                                .filter(system -> system.name().equals(info.system()))
-                                .flatMap(system -> system.workloads().stream()),
-                        Workloads.all().stream())
+        List<SessionWorkload> own = Systems.names().contains(info.system())
+                ? Systems.named(info.system()).workloads()
+                : OwnSystems.workloads("");
+        return Stream.concat(own.stream(), Workloads.all().stream())
                 .filter(workload -> workload.name().equals(info.workload()))
                 .findFirst();
     }

@@ -4,6 +4,8 @@ import io.schism.harness.system.SystemType;
 import io.schism.harness.system.etcd.EtcdType;
 import io.schism.harness.system.maelstrom.MaelstromType;
 import io.schism.harness.system.raft.RaftType;
+import io.schism.workloads.SessionWorkload;
+import io.schism.workloads.catalog.Workloads;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
@@ -22,6 +24,20 @@ public final class Systems {
     /** From now on these can be tested, too: systems of the user's own. */
     public static void add(List<SystemType> own) {
         added = List.copyOf(own);
+    }
+
+    /** Those of {@link #add}. */
+    public static List<SystemType> added() {
+        return added;
+    }
+
+    /** The workload of this name, whichever system has it; throws an {@link IllegalArgumentException} of one line when none has. */
+    public static SessionWorkload workload(String name) {
+        return all().stream()
+                .flatMap(type -> type.workloads().stream())
+                .filter(workload -> workload.name().equals(name))
+                .findFirst()
+                .orElseGet(() -> Workloads.named(name));
     }
 
     /** Those that come with Schism, the default first. */
