@@ -1,8 +1,8 @@
 package io.schism.harness.nights;
 
 import io.schism.harness.nights.FailureCheck.Count;
+import io.schism.harness.system.catalog.Systems;
 import io.schism.results.report.CommandLine;
-import io.schism.workloads.catalog.Workloads;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -30,7 +30,7 @@ record LedgerRow(String name, Setup guilty, Setup healthy, Count found) {
                         name,
                         guilty.options().get("system"),
                         faults.isEmpty() ? "none" : faults,
-                        Workloads.named(String.valueOf(guilty.options().get("workload")))
+                        Systems.workload(String.valueOf(guilty.options().get("workload")))
                                 .description()
                                 .promise(),
                         arguments(guilty),

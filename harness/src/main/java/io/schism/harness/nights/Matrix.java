@@ -8,7 +8,6 @@ import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.Amounts;
 import io.schism.results.night.NightRun;
-import io.schism.workloads.catalog.Workloads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +66,7 @@ record Matrix(
                 Objects.requireNonNullElse(limits, Limits.of(null, null, null)),
                 accept == null ? List.of() : List.copyOf(accept),
                 MatrixFile.NONE);
-        check("workloads", matrix.workloads, Workloads::named);
+        check("workloads", matrix.workloads, Systems::workload);
         check("faults", matrix.faults, Matrix::known);
         check("accept", matrix.accept, BugLedger::named);
         return matrix;

@@ -325,7 +325,7 @@ public final class Night {
                 planned.place(),
                 planned.workload(),
                 planned.faults(),
-                planned.arguments(),
+                process.typed(planned.arguments()),
                 started,
                 ended.took().toMillis(),
                 ended.verdict(),

@@ -14,14 +14,15 @@ import io.schism.results.night.NightFolder;
 import io.schism.results.store.Json;
 import io.schism.results.store.JsonLines;
 import io.schism.workloads.SessionWorkload;
-import io.schism.workloads.catalog.Workloads;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * One version of a system in one environment, and what can be done with it there. Immutable.
@@ -45,7 +46,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
     }
 
     /**
-     * What the matrix names, or all that this machine has. Those that are named may have nothing that can be run there.
+     * What the matrix names, or else the systems of {@code --with}, or else all that this machine has. Those that are named may have nothing that can be run there.
      *
      * @param narrator told what is left out, and why
      * @throws IllegalArgumentException when something that is named is wrong or cannot be had, in one line that says where it stands
@@ -57,6 +58,20 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
                 .forEach(place -> narrator.accept("left out " + place.name + ": none of the "
                         + (place.workloads.isEmpty() ? "workloads" : "faults") + " asked for works there"));
         return places;
+    }
+
+    /** The options with which nodes check themselves; none where the place sets one of these itself. */
+    List<String> selfChecks() {
+        Map<String, String> settings = new TreeMap<>();
+        Systems.all().stream()
+                .filter(type -> Collections.indexOfSubList(options, List.of("--system", type.name())) >= 0)
+                .forEach(type -> settings.putAll(type.selfChecks()));
+        if (options.stream().anyMatch(option -> settings.containsKey(option.split("=", 2)[0]))) {
+            return List.of();
+        }
+        return settings.entrySet().stream()
+                .flatMap(each -> Stream.of("--set", each.getKey() + "=" + each.getValue()))
+                .toList();
     }
 
     /** Whether anything can be run there. */
@@ -121,7 +136,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
 
     private static List<Place> in(String environment, Matrix matrix, Consumer<String> narrator) {
         List<Place> places = new ArrayList<>();
-        for (SystemType system : Systems.all()) {
+        for (SystemType system : Systems.added().isEmpty() ? Systems.all() : Systems.added()) {
             if (system.needsProgram()) {
                 continue;
             }
@@ -144,28 +159,30 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         SystemType type = Systems.named(entry.system());
         TestedSystem system = type.create(SystemOptions.local(entry.set(), entry.version()));
         StringBuilder name =
-                new StringBuilder(type.name() + " " + system.description().getOrDefault("version", ""));
+                new StringBuilder((type.name() + " " + system.description().getOrDefault("version", "")).strip());
         List<String> options = new ArrayList<>(List.of("--system", type.name(), "--env", entry.environment()));
         if (!entry.hosts().isEmpty()) {
             options.addAll(List.of("--hosts", String.join(",", entry.hosts())));
         }
-        entry.version().ifPresent(asked -> {
-            options.addAll(List.of("--etcd-binary", asked));
-            if (asked.contains("/")) {
-                name.append(' ').append(asked); // two builds may have the same version
+        entry.version().ifPresent(version -> {
+            options.addAll(List.of("--etcd-binary", version));
+            if (version.contains("/")) {
+                name.append(' ').append(version); // two builds may have the same version
             }
         });
         new TreeMap<>(entry.set()).forEach((key, value) -> {
             options.addAll(List.of("--set", key + "=" + value));
             name.append(' ').append(key).append('=').append(value);
         });
+        List<SessionWorkload> asked = matrix.workloads().isEmpty()
+                ? type.nightlyWorkloads()
+                : type.workloads().stream()
+                        .filter(workload -> matrix.workloads().contains(workload.name()))
+                        .toList();
         return new Place(
                 name + ", " + entry.environment(),
                 options,
-                Workloads.all().stream()
-                        .filter(workload -> matrix.workloads().isEmpty()
-                                ? !workload.description().lesson()
-                                : matrix.workloads().contains(workload.name()))
+                asked.stream()
                         .filter(workload -> system.abilities().containsAll(workload.needs()))
                         .map(SessionWorkload::name)
                         .toList(),

@@ -1,7 +1,7 @@
 package io.schism.harness.nights;
 
+import io.schism.harness.system.catalog.Systems;
 import io.schism.results.night.NightRun;
-import io.schism.workloads.catalog.Workloads;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,6 +16,10 @@ import java.util.List;
 record PlannedRun(String place, String workload, List<String> faults, List<String> arguments) {
     private static final List<String> PACE =
             List.of("--optional-faults", "--fault-interval", "2s", "--time-limit", "20s");
+
+    /** In one of so many runs nodes check themselves. Not in all, because nobody runs them like that. */
+    private static final int SELF_CHECKED = 3;
+
     private static final String RATE = "--rate";
     private static final double LOWEST_RATE = 50;
     private static final double HIGHEST_RATE = 3000;
@@ -34,8 +38,8 @@ record PlannedRun(String place, String workload, List<String> faults, List<Strin
         arguments.addAll(place.options());
         arguments.addAll(List.of("--workload", workload, "--faults", String.join(",", faults)));
         arguments.addAll(PACE);
-        if (!place.options().contains("--hosts")) { // which say how many
-            arguments.addAll(List.of("--nodes", "5"));
+        if (seed % SELF_CHECKED == 0) {
+            arguments.addAll(place.selfChecks());
         }
         arguments.addAll(List.of("--seed", Long.toString(seed)));
         return new PlannedRun(place.name(), workload, faults, arguments);
@@ -46,7 +50,7 @@ record PlannedRun(String place, String workload, List<String> faults, List<Strin
      * rate keeps it, and some workloads go as fast as they can by themselves.
      */
     PlannedRun paced(List<NightRun> runs) {
-        double rate = Workloads.named(workload).usualRate();
+        double rate = Systems.workload(workload).usualRate();
         if (rate == 0 || arguments.contains(RATE) || faults.isEmpty()) {
             return this;
         }

@@ -33,6 +33,7 @@ public final class RunProcess {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final Duration GRACE = Duration.ofSeconds(30);
+    private static final String WITH = "--with";
 
     private final List<String> schism;
     private final Path folder;
@@ -81,13 +82,26 @@ public final class RunProcess {
         this.folder = folder.toAbsolutePath();
     }
 
+    /** What a user types after {@code ./schism} for a run with these arguments: {@code --with PATH} comes first, if this command had it. */
+    List<String> typed(List<String> arguments) {
+        int with = schism.indexOf(WITH);
+        List<String> words = new ArrayList<>(with < 0 ? List.of() : schism.subList(with, with + 2));
+        words.addAll(withoutOwnClasses(arguments));
+        return words;
+    }
+
+    /** A run of an earlier night is repeated with the classes of this one. */
+    private static List<String> withoutOwnClasses(List<String> arguments) {
+        return arguments.subList(arguments.indexOf(WITH) == 0 ? 2 : 0, arguments.size());
+    }
+
     /**
      * Runs {@code schism} with these arguments, from {@code test} on. If a command that was killed had begun this very run, it went on by
      * itself: then its outcome is taken, and nothing is run again. Call {@link #recorded} when the outcome cannot be lost any more.
      */
     public Ended run(List<String> arguments) {
         List<String> command = new ArrayList<>(schism);
-        command.addAll(arguments);
+        command.addAll(withoutOwnClasses(arguments));
         command.addAll(List.of("--json", "--runs", folder.resolve("runs").toString()));
         try {
             Optional<Ended> left = leftBehind(command);

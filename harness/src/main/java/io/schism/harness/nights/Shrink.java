@@ -383,7 +383,8 @@ public final class Shrink {
                         Locale.ROOT,
                         "A step was left out only after repeated runs; each may be wrong with %.0f %%.%n%n",
                         100 * FailureCheck.WRONGLY_ACCEPTED))
-                .append("```\n./schism " + CommandLine.of(smallest.arguments(folder.resolve("plan.jsonl"))) + "\n```\n")
+                .append("```\n./schism "
+                        + CommandLine.of(process.typed(smallest.arguments(folder.resolve("plan.jsonl")))) + "\n```\n")
                 .toString();
     }
 

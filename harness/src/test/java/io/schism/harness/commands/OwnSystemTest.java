@@ -2,6 +2,7 @@ package io.schism.harness.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,8 @@ class OwnSystemTest {
     private static final Path EXAMPLE =
             Path.of("../docs/examples/three-processes").toAbsolutePath().normalize();
 
+    private static final Path FAULT = EXAMPLE.resolveSibling("own-fault");
+
     @TempDir
     static Path classes;
 
@@ -29,7 +32,7 @@ class OwnSystemTest {
 
     @BeforeAll
     static void compile() throws IOException {
-        try (Stream<Path> sources = Files.list(EXAMPLE)) {
+        try (Stream<Path> sources = Stream.concat(Files.list(EXAMPLE), Files.list(FAULT))) {
             List<String> arguments = Stream.concat(
                             Stream.of("-d", classes.toString(), "-cp", System.getProperty("java.class.path")),
                             sources.map(Path::toString).filter(name -> name.endsWith(".java")))
@@ -52,6 +55,49 @@ class OwnSystemTest {
                 Map.of("MENDED", "true"), "--faults", "partition:one", "--fault-interval", "4s", "--time-limit", "12s");
 
         assertThat(verdict).startsWith("{\n  \"verdict\" : \"valid\"");
+    }
+
+    @Test
+    void aFaultOfOnesOwnIsInjectedAndProved() throws IOException {
+        String said = OwnJvm.output(
+                Map.of("MENDED", "true"),
+                "--with",
+                classes + File.pathSeparator + FAULT,
+                "test",
+                "--system",
+                "my-store",
+                "--faults",
+                "stutter:one",
+                "--time-limit",
+                "5s",
+                "--runs",
+                runs.toString());
+
+        assertThat(runs.resolve("latest/faults.jsonl")).as(said).content().contains("was seen stopped 5 times");
+    }
+
+    @Test
+    void aNightTestsThatSystemAndNoOther() throws IOException {
+        assertThat(OwnJvm.output(
+                        Map.of(), "--with", classes.toString(), "nightly", "--list", "--runs", runs.toString()))
+                .contains("my-store, local", "register")
+                .doesNotContain("etcd 3", "unique-ids");
+    }
+
+    @Test
+    void refusesASettingThatTheSystemDoesNotHave() throws IOException {
+        assertThat(OwnJvm.output(
+                        Map.of(),
+                        "--with",
+                        classes.toString(),
+                        "test",
+                        "--system",
+                        "my-store",
+                        "--set",
+                        "read=lease",
+                        "--runs",
+                        runs.toString()))
+                .contains("--set read is not a setting");
     }
 
     private String verdict(Map<String, String> environment, String... options) throws Exception {

@@ -114,4 +114,15 @@ class RunChooserTest {
     private static Place place(String name, int weight) {
         return new Place(name, List.of("--system", name), WORKLOADS, FAULTS, weight);
     }
+
+    @Test
+    void letsEtcdCheckItselfInSomeRunsUnlessThePlaceSaysOtherwise() {
+        Place etcd = new Place("a", List.of("--system", "etcd"), WORKLOADS, FAULTS, 1);
+        Place unchecked = new Place("b", List.of("--system", "etcd", "--set", "verify=off"), WORKLOADS, FAULTS, 1);
+
+        assertThat(PlannedRun.of(etcd, "store", FAULTS, 3).arguments())
+                .contains("verify=on", "catch-up-entries=1000000");
+        assertThat(PlannedRun.of(etcd, "store", FAULTS, 4).arguments()).doesNotContain("verify=on");
+        assertThat(PlannedRun.of(unchecked, "store", FAULTS, 3).arguments()).doesNotContain("verify=on");
+    }
 }
