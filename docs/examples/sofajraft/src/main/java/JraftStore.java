@@ -22,8 +22,19 @@ public class JraftStore extends ProcessCluster {
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
         // RocksDB unpacks a library into the temporary folder; a node that is killed would leave it there.
-        return List.of("java", "-Xmx128m", "-Djava.io.tmpdir=" + node.data(), "-cp", classPath(), "StoreNode",
+        return List.of("java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + node.data(), "-cp", classPath(), "StoreNode",
                 "" + node.clientPort(), "" + node.peerPorts().get(0), node.reachedAt(), node.joins() ? "" : addresses(all), node.data());
+    }
+
+    /** {@link StoreNode} says what they mean. */
+    @Override
+    protected Map<String, String> settings() {
+        return Map.of("read", "index", "election-ms", "3000");
+    }
+
+    @Override
+    protected Map<String, String> environment(ProcessNode node) {
+        return Map.of("READS", setting("read"), "ELECTION", setting("election-ms"));
     }
 
     @Override

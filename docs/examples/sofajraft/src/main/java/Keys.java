@@ -75,9 +75,17 @@ class Keys extends StateMachineAdapter {
         }
     }
 
+    private long ledTerm;
+
     @Override
     public void onLeaderStart(long term) {
+        ledTerm = term;
         System.out.println("leads in term " + term);
+    }
+
+    @Override
+    public void onLeaderStop(Status why) {
+        System.out.println("follows in term " + ledTerm);
     }
 
     @Override

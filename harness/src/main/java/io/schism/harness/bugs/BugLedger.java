@@ -55,6 +55,12 @@ public final class BugLedger {
             + " --set election-timeout=1500ms --rate 6 --concurrency 8n --time-limit 45s"
             + " --plan ledger:slow-log-then-cut-leader";
 
+    private static final String JRAFT =
+            "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan ledger:";
+
+    /** The examples that bring systems, by the name of the system. */
+    static final Map<String, String> EXAMPLES = Map.of("jraft-store", "docs/examples/sofajraft");
+
     private static final List<KnownBug> ALL = List.of(
             row("etcd-serializable-reads", "etcd 3.4.23, serializable reads", "partition, pause")
                     .onlyEtcd("3.4.23")
@@ -197,7 +203,7 @@ public final class BugLedger {
                             A leader that is cut off begins to revoke leases that are renewed at its successor, 16 at a time. When \
                             the partition is over, it is a follower, and the rest of the revocations goes out through the new leader. \
                             The healthy twin has a shorter election time-out, so the old leader steps down before leases run out""")
-                    .recognizedBy(Signature.of(Rule.LEASES_AFTER_PARTITION, "etcd", Map.of("workload", "lease")))
+                    .recognizedBy(Signature.of(Rule.LEASES_AFTER_PARTITION, "etcd", Map.of()))
                     .guilty(CUT_LEADER)
                     .healthy(CUT_LEADER + " --set heartbeat=50ms --set election-timeout=250ms")
                     .convicted(9, 10, 43),
@@ -235,6 +241,20 @@ public final class BugLedger {
                     .guilty(SLOW_LOG + " --set append=composed")
                     .healthy(SLOW_LOG)
                     .convicted(3, 3, 87),
+            row("jraft-reads-while-replacing", "SOFAJRaft 1.4.1, its default reads", "partition, replaced member")
+                    .breaks("linearizable reads", """
+                            While a member is replaced in one step, a leader asks only the new members whether it still \
+                            leads. Two of the old ones can have elected another. The healthy twin replaces nobody""")
+                    .guilty(JRAFT + "replace-while-cut")
+                    .healthy(JRAFT + "cut-new-leader")
+                    .convicted(1, 2, 28),
+            row("jraft-lease-reads", "SOFAJRaft 1.4.1, lease reads", "partition, quick restart")
+                    .breaks("linearizable reads from a lease", """
+                            A follower that has just restarted knows no leader and votes at once. So another leader is \
+                            elected while the lease of the old one still holds""")
+                    .guilty(JRAFT + "quick-restart --set read=lease")
+                    .healthy(JRAFT + "quick-restart")
+                    .convicted(1, 2, 35),
             row("ratis-lease-reads", "Apache Ratis 3.3.0, leader lease", "pause, partition, wall clock")
                     .breaks("linearizable reads from a lease", """
                             Not broken in any run so far. Ratis counts the lease on the monotonic clock, from the time \

@@ -126,9 +126,30 @@ public record KnownBug(
         return words;
     }
 
-    /** What must be on the PATH to try the bug, in words. */
+    /** The system that is tested, as {@code --system} names it. */
+    public String system() {
+        return argument(guilty, "--system").orElse("raft");
+    }
+
+    /** The folder of the example that brings the system; empty for systems that come with Schism. */
+    public Optional<String> example() {
+        return Optional.ofNullable(BugLedger.EXAMPLES.get(system()));
+    }
+
+    /** The command line that makes a run with these arguments. */
+    public String command(List<String> arguments) {
+        return "./schism "
+                + example().map(folder -> "--with " + folder + "/target ").orElse("") + "test "
+                + String.join(" ", arguments);
+    }
+
+    /** What must be there to try the bug, in words. */
     public String needs() {
-        if (!argument(guilty, "--system").equals(Optional.of("etcd"))) {
+        if (example().isPresent()) {
+            return "an example: build it as %s/README.md says, then run ./schism --with %s/target bugs %s"
+                    .formatted(example().get(), example().get(), name);
+        }
+        if (!system().equals("etcd")) {
             return "Apache Ratis, which comes with Schism";
         }
         Optional<String> program = argument(guilty, "--etcd-binary");

@@ -88,7 +88,7 @@ final class BugsCommand extends Subcommand {
                 if (refusal.isPresent()) {
                     err().println("schism: " + refusal.get());
                     err().flush();
-                    refused = true;
+                    refused |= bug.example().isEmpty() || !names.isEmpty(); // nobody has to build the examples
                     continue;
                 }
                 out.print((reports.isEmpty() ? "" : "\n") + details(bug));
@@ -120,8 +120,11 @@ final class BugsCommand extends Subcommand {
         return refused || reports.stream().anyMatch(BugReport::broken) ? ExitCode.HARNESS : ExitCode.VALID;
     }
 
-    /** Why the bug cannot be tried with the etcd on the PATH, and how to fix that, in one line. */
+    /** Why the bug cannot be tried with the systems that are here, and how to fix that, in one line. */
     private static Optional<String> refusal(KnownBug bug) {
+        if (!Systems.names().contains(bug.system())) {
+            return Optional.of(bug.name() + " needs " + bug.needs());
+        }
         if (bug.etcd().isEmpty()) {
             return Optional.empty();
         }
@@ -228,8 +231,8 @@ final class BugsCommand extends Subcommand {
                 "  expected      " + (bug.expected() == Expected.HUNTED ? "valid or invalid" : "invalid") + " within "
                         + bug.attempts() + (bug.attempts() == 1 ? " run" : " runs"),
                 "  measured      " + bug.measured().words() + "; " + probability(bug.measured()),
-                "  convicted by  ./schism test " + String.join(" ", bug.guilty()),
-                "  healthy twin  ./schism test " + String.join(" ", bug.healthy()),
+                "  convicted by  " + bug.command(bug.guilty()),
+                "  healthy twin  " + bug.command(bug.healthy()),
                 "");
     }
 

@@ -49,7 +49,10 @@ class BugLedgerTest {
                 default -> {}
             }
         }
-        Settings.of(Systems.named(arguments.contains("etcd") ? "etcd" : "raft").settings(), settings);
+        String system = arguments.get(arguments.indexOf("--system") + 1);
+        if (Systems.names().contains(system)) { // .ci/outside runs the examples
+            Settings.of(Systems.named(system).settings(), settings);
+        }
     }
 
     @Test

@@ -141,4 +141,12 @@ class BugsCommandTest {
                 .contains("as expected: 1 of 1 runs")
                 .contains("1 of 1 rows as expected");
     }
+
+    @Test
+    void saysHowToGetTheExampleThatABugNeeds() {
+        CommandRun run = CommandRun.of("bugs", "jraft-lease-reads");
+
+        assertThat(run.exit()).isEqualTo(ExitCode.HARNESS.number());
+        assertThat(run.err()).contains("docs/examples/sofajraft/README.md", "--with docs/examples/sofajraft/target");
+    }
 }

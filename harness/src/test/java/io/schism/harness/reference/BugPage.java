@@ -47,13 +47,13 @@ final class BugPage {
                 - Needs: %s.%s
 
                 ```
-                ./schism test %s
+                %s
                 ```
 
                 The healthy twin:
 
                 ```
-                ./schism test %s
+                %s
                 ```
                 """.formatted(
                         bug.name(),
@@ -66,8 +66,8 @@ final class BugPage {
                                 : bug.upstream().stream().map(BugPage::link).collect(Collectors.joining(", ")),
                         bug.needs(),
                         bug.expected() == Expected.HUNTED ? "\n- No run has shown this bug yet." : "",
-                        String.join(" ", bug.guilty()),
-                        String.join(" ", bug.healthy()));
+                        bug.command(bug.guilty()),
+                        bug.command(bug.healthy()));
     }
 
     /** Links {@code owner/repository#number} to GitHub. */
