@@ -27,7 +27,7 @@ public final class LaggingNode implements AutoCloseable {
     private static final Duration TURN = Duration.ofMillis(250);
 
     /** Clients wait while the leader lags, so most of the time nobody does. */
-    private static final Duration BETWEEN_TURNS = Duration.ofMillis(1000);
+    private static final Duration BETWEEN_TURNS = Duration.ofSeconds(1);
 
     private final NetworkControl network;
     private final List<Node> nodes;

@@ -40,7 +40,7 @@ public enum Aim {
     /** Syncs are slow, so whatever is acknowledged before its sync is lost. */
     POWER_FAILURE(
             "writes acknowledged just before a power failure",
-            new Step(0, 700, "disk", "slow-fsync", Map.of("target", "all", "delay", "1s")).optional(),
+            new Step(0, 1200, "disk", "slow-fsync", Map.of("target", "all", "delay", "2s")).optional(),
             new Step(400, 300, "power", "all", Map.of())),
 
     /** All that is only in memory is lost. A power failure does that, too. */

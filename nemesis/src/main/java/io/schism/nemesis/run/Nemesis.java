@@ -27,7 +27,10 @@ public final class Nemesis implements AutoCloseable {
     static final String ENDED_FIRST = "the run ended first";
 
     /** Time for clients to come back, so that the next fault meets a cluster at work. */
-    private static final Duration BETWEEN_AIMS = Duration.ofSeconds(1);
+    private static final Duration BETWEEN_AIMS = Duration.ofMillis(700);
+
+    /** The next aim begins after this time even if a node stays away. */
+    private static final Duration RECOVERY = Duration.ofSeconds(10);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
@@ -70,7 +73,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Starts to carry out one aim after the other and returns at once. Each begins when the one before is healed and the cluster has a leader again. Its
+     * Starts to carry out one aim after the other and returns at once. Each begins when the one before is healed and the cluster has recovered. Its
      * faults are told as planned then, so the events are a plan that can be repeated.
      *
      * @param missing the situations that the run could show and has not shown yet; asked on a thread of the nemesis
@@ -85,13 +88,37 @@ public final class Nemesis implements AutoCloseable {
                     return;
                 }
                 int first = threads.size();
-                announce(plan);
-                dispatch(plan);
-                awaitUnlessStopped(() -> threads.stream().skip(first).noneMatch(Thread::isAlive));
-                awaitUnlessStopped(() -> controls.cluster().leader().isPresent());
+                dispatchInOrder(plan);
+                awaitUnlessStopped(() -> endedFrom(first));
+                Duration patience = now().plus(RECOVERY);
+                awaitUnlessStopped(() -> recovered() || now().compareTo(patience) > 0);
                 at = now().plus(BETWEEN_AIMS);
             }
         });
+    }
+
+    /** Each fault keeps its distance from the effect of the one before. Finding the leader can take long, and they would overtake each other. */
+    private void dispatchInOrder(Plan plan) {
+        Duration late = Duration.ZERO;
+        for (PlannedFault fault : plan.faults()) {
+            Plan one = new Plan(List.of(fault.later(late)));
+            int begun = summary().begun();
+            int first = threads.size();
+            announce(one);
+            dispatch(one);
+            awaitUnlessStopped(() -> summary().begun() > begun || endedFrom(first));
+            late = Duration.ofMillis(Math.max(0, now().minus(fault.at()).toMillis()));
+        }
+    }
+
+    private boolean endedFrom(int firstThread) {
+        return threads.stream().skip(firstThread).noneMatch(Thread::isAlive);
+    }
+
+    private boolean recovered() {
+        return controls.cluster().leader().isPresent()
+                && controls.nodes().stream()
+                        .allMatch(node -> controls.cluster().healthy(node).orElse(true));
     }
 
     private void awaitUnlessStopped(BooleanSupplier condition) {

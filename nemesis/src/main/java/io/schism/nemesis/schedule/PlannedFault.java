@@ -51,6 +51,11 @@ public record PlannedFault(
         }
     }
 
+    /** The same fault, so much later. */
+    public PlannedFault later(Duration delay) {
+        return new PlannedFault(id, at.plus(delay), hold, fault, variant, seed, parameters);
+    }
+
     /** The same fault, in force for another time. */
     public PlannedFault held(Duration other) {
         return new PlannedFault(id, at, other, fault, variant, seed, parameters);

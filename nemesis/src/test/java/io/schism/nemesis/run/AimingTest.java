@@ -2,7 +2,9 @@ package io.schism.nemesis.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.nemesis.Polling;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.simulated.SimulatedCluster;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +75,27 @@ class AimingTest {
     void beginsNothingThatWouldLastIntoTheEndOfTheRun() {
         assertThat(new Aiming(catalog, cluster.allControls(), RUN, 1).next(() -> RUN.minusSeconds(2), Set::of))
                 .isEqualTo(Plan.NONE);
+    }
+
+    @Test
+    void theNemesisPlansEachFaultOnlyWhenTheOneBeforeIsInForce() {
+        List<FaultEvent> events = new CopyOnWriteArrayList<>();
+        Controls controls = cluster.allControls();
+        long start = System.nanoTime();
+        try (Nemesis nemesis = new Nemesis(
+                catalog, controls, NemesisOptions.ofDefaults(), () -> System.nanoTime() - start, events::add)) {
+            nemesis.start(new Aiming(catalog, controls, RUN, 1), Set::of);
+            int begun =
+                    Polling.until(count -> count >= 3, () -> nemesis.summary().begun(), Duration.ofMillis(20), RUN);
+            assertThat(begun).isGreaterThanOrEqualTo(3);
+        }
+
+        assertThat(events.stream()
+                        .filter(event -> Set.of("planned", "begun").contains(event.event()))
+                        .map(event -> event.event() + " " + event.planned().fault()))
+                .startsWith(
+                        "planned pause", "begun pause", "planned packet", "begun packet", "planned kill", "begun kill");
+        assertThat(cluster.healthy()).isTrue();
     }
 
     private static List<PlannedFault> round(Aiming aiming, int aims) {
