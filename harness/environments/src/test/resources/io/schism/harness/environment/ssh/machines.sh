@@ -56,8 +56,9 @@ for i in $(seq "$number"); do
     inside mkdir /run/sshd
     inside cp "$folder/key.pub" /run/ # every user may read it there
     inside bash -c "${PREPARE:-}"
+    # Not through the function: that would be a shell, and sshd would outlive it.
     # shellcheck disable=SC2086 # several options in one variable
-    inside "$(command -v sshd)" -D -f /dev/null -h "$folder/host-key" -o PidFile=none -o UsePAM=no -o StrictModes=no \
+    nsenter --target "$pid" --net --mount "$(command -v sshd)" -D -f /dev/null -h "$folder/host-key" -o PidFile=none -o UsePAM=no -o StrictModes=no \
       -o AuthorizedKeysFile=/run/key.pub ${SSHD_OPTIONS:-} </dev/null >"$folder/m$i.log" 2>&1 &
     holders+=($!)
     echo "$net.$i $(cut -d' ' -f1,2 "$folder/host-key.pub")" >>"$folder/known-hosts"
