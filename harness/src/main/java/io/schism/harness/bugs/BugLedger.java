@@ -247,14 +247,14 @@ public final class BugLedger {
                             leads. Two of the old ones can have elected another. The healthy twin replaces nobody""")
                     .guilty(JRAFT + "replace-while-cut")
                     .healthy(JRAFT + "cut-new-leader")
-                    .convicted(1, 2, 28),
+                    .convicted(4, 5, 26),
             row("jraft-lease-reads", "SOFAJRaft 1.4.1, lease reads", "partition, quick restart")
                     .breaks("linearizable reads from a lease", """
                             A follower that has just restarted knows no leader and votes at once. So another leader is \
                             elected while the lease of the old one still holds""")
                     .guilty(JRAFT + "quick-restart --set read=lease")
                     .healthy(JRAFT + "quick-restart")
-                    .convicted(1, 2, 35),
+                    .convicted(2, 5, 27),
             row("ratis-lease-reads", "Apache Ratis 3.3.0, leader lease", "pause, partition, wall clock")
                     .breaks("linearizable reads from a lease", """
                             Not broken in any run so far. Ratis counts the lease on the monotonic clock, from the time \

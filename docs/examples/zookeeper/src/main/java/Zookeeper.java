@@ -1,0 +1,72 @@
+import io.schism.harness.custom.ClusterClient;
+import io.schism.harness.custom.ProcessCluster;
+import io.schism.harness.custom.ProcessNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.zookeeper.client.FourLetterWordMain;
+
+/** How Schism starts servers of Apache ZooKeeper, as they were released. */
+public class Zookeeper extends ProcessCluster {
+    private final Map<String, Integer> clientPorts = new ConcurrentHashMap<>();
+
+    /** README.md says what they mean. */
+    @Override
+    protected Map<String, String> settings() {
+        return Map.of("before-read", "sync", "token", "sequence", "sweep-ms", "60000");
+    }
+
+    /** One for the log, one for elections. */
+    @Override
+    protected int peerPorts() {
+        return 2;
+    }
+
+    @Override
+    protected List<String> command(ProcessNode node, List<ProcessNode> all) throws IOException {
+        clientPorts.put(node.name(), node.clientPort());
+        // Followers give a silent leader up after a second, so that faults of a few seconds cause elections.
+        List<String> lines = new ArrayList<>(List.of("tickTime=200", "syncLimit=5", "initLimit=25", "maxSessionTimeout=10000",
+                "dataDir=" + node.data(), "preAllocSize=1024", "admin.enableServer=false", "maxClientCnxns=0",
+                "clientPortAddress=" + ProcessNode.HOST, "clientPort=" + node.clientPort()));
+        for (ProcessNode other : all) {
+            // A server listens where its own line says.
+            List<Integer> ports = other.equals(node) ? other.peerPorts() : other.reachedPorts();
+            lines.add("server." + other.number() + "=" + ProcessNode.HOST + ":" + ports.get(0) + ":" + ports.get(1));
+        }
+        Path data = Files.createDirectories(Path.of(node.data()));
+        Files.writeString(data.resolve("myid"), "" + node.number());
+        return List.of("java", "-Xmx128m", "-XX:TieredStopAtLevel=1",
+                "-Dznode.container.checkIntervalMs=" + setting("sweep-ms"), "-cp", classPath(),
+                "org.apache.zookeeper.server.quorum.QuorumPeerMain", Files.write(data.resolve("zoo.cfg"), lines).toString());
+    }
+
+    @Override
+    public boolean ready(String node) {
+        return status(node).contains("Mode: ");
+    }
+
+    /** The log has no line with both role and term, so the servers are asked. */
+    @Override
+    public Optional<String> leader() {
+        return clientPorts.keySet().stream().filter(node -> status(node).contains("Mode: leader")).findFirst();
+    }
+
+    private String status(String node) {
+        try {
+            return FourLetterWordMain.send4LetterWord(ProcessNode.HOST, clientPorts.get(node), "srvr", false, 250);
+        } catch (Exception silent) {
+            return "";
+        }
+    }
+
+    @Override
+    public ClusterClient client() {
+        return new Client(this);
+    }
+}
