@@ -117,17 +117,17 @@ class RunStoreTest {
         assertThat(Files.readAllLines(run.faultsFile()))
                 .extracting(line -> line.replace('"', '\''))
                 .containsExactly(
-                        "{'id':1,'fault':'kill','variant':'one','event':'planned','time':0,'name':'kill one',"
+                        "{'id':1,'event':'planned','time':0,'fault':'kill','variant':'one','name':'kill one',"
                                 + "'at':5,'hold':10,'seed':99}",
-                        "{'id':1,'fault':'kill','variant':'one','event':'begun','time':6,'name':'kill n4',"
+                        "{'id':1,'event':'begun','time':6,'fault':'kill','variant':'one','name':'kill n4',"
                                 + "'targets':['n4'],'latency':3500000,'late':0,'before':{},'down':['n4'],'millis':3.5}",
-                        "{'id':1,'fault':'kill','variant':'one','event':'evidence','time':7,'name':'kill n4',"
+                        "{'id':1,'event':'evidence','time':7,'fault':'kill','variant':'one','name':'kill n4',"
                                 + "'targets':['n4'],'happened':true,'sentence':'4711 is gone','measures':{'pid':4711}}",
-                        "{'id':1,'fault':'kill','variant':'one','event':'healed','time':16,'name':'kill n4',"
+                        "{'id':1,'event':'healed','time':16,'fault':'kill','variant':'one','name':'kill n4',"
                                 + "'targets':['n4'],'latency':0,'attempts':1,'millis':0.0}",
-                        "{'id':2,'fault':'pause','variant':'','event':'begun','time':20,'name':'pause n1',"
+                        "{'id':2,'event':'begun','time':20,'fault':'pause','variant':'','name':'pause n1',"
                                 + "'targets':['n1'],'latency':1000000,'late':0,'before':{},'cut':[['n1','n2']],'millis':1.0}",
-                        "{'id':2,'fault':'pause','variant':'','event':'problem','time':30,'name':'pause n1',"
+                        "{'id':2,'event':'problem','time':30,'fault':'pause','variant':'','name':'pause n1',"
                                 + "'targets':['n1'],'kind':'not-healed','problem':'cannot be resumed'}");
         Files.writeString(run.faultsFile(), Files.readString(run.faultsFile()) + "{\"id\": 2, \"event\": \"hea");
 
