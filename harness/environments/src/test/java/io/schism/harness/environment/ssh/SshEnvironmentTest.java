@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.schism.harness.Await;
+import io.schism.harness.Needs;
 import io.schism.harness.clock.VdsoProbe;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.nemesis.target.ClockControl;
@@ -164,6 +165,7 @@ final class SshEnvironmentTest {
 
     @Test
     void refusesThisMachineAndABusyPort() throws IOException, InterruptedException {
+        Needs.program("perl", "perl");
         Files.writeString(folder.resolve("here"), ProcessHandle.current().pid() + " 127.0.0.1 1 127.0.0.1 22\n");
         assertThatThrownBy(() -> environment("here")).hasMessageContaining("here: the harness runs on this machine");
 
