@@ -12,8 +12,9 @@ import java.util.Optional;
 
 /**
  * One process with a clock of its own. A skew writes the stub into the zero padding behind the vDSO's image, and over the first bytes of each function
- * a jump to it, the whole image in one write. Healing restores the old bytes. The process is stopped meanwhile, with no thread inside the vDSO, so
- * no thread ever runs half-written code. Used by one thread at a time.
+ * a jump to it, the whole image in one write. Healing takes the jumps away. The process is stopped meanwhile, with no thread inside the vDSO, so
+ * no thread ever runs half-written code. The stub stays for good: a thread that a signal has interrupted in it seems to be outside, and comes back
+ * to it. Used by one thread at a time.
  *
  * <p>The place of the jump and the order of the steps are those of Chaos Mesh's TimeChaos; the stub in the padding, which needs neither
  * ptrace nor memory of its own, and the drift are Schism's (shared/research/containers.md, section 8).
@@ -27,6 +28,7 @@ final class SkewedProcess {
     private final Stub stub;
     private final int stubOffset;
     private final Map<Integer, byte[]> jumps;
+    private final long monotonicLead;
 
     /**
      * @param original the bytes of the whole range as they were found
@@ -39,8 +41,10 @@ final class SkewedProcess {
             byte[] original,
             Stub stub,
             int stubOffset,
-            Map<Integer, byte[]> jumps) {
+            Map<Integer, byte[]> jumps)
+            throws IOException {
         this.process = process;
+        this.monotonicLead = process.monotonicLead();
         this.range = range;
         this.original = original;
         this.stub = stub;
@@ -90,7 +94,7 @@ final class SkewedProcess {
     void skew(Skew wall, Skew monotonic) throws IOException {
         whileOutsideTheVdso(() -> {
             byte[] code = stub.code();
-            byte[] parameters = ClockParameters.of(wall, wallNow(), monotonic, System.nanoTime())
+            byte[] parameters = ClockParameters.of(wall, wallNow(), monotonic, monotonicNow())
                     .encode();
             System.arraycopy(parameters, 0, code, stub.parametersOffset(), parameters.length);
             byte[] image = original.clone();
@@ -102,7 +106,7 @@ final class SkewedProcess {
 
     /** Gives the process the true time back. */
     void restore() throws IOException {
-        whileOutsideTheVdso(() -> process.write(range.start(), original));
+        whileOutsideTheVdso(() -> process.write(range.start(), Arrays.copyOf(original, stubOffset)));
     }
 
     /** How far the wall clock of the process is ahead, read from its memory. */
@@ -114,7 +118,7 @@ final class SkewedProcess {
     /** How far the monotonic clock of the process is ahead, read from its memory. */
     Duration monotonicOffset() throws IOException {
         Optional<ClockParameters> there = parametersThere();
-        return there.isEmpty() ? Duration.ZERO : there.get().monotonic().ahead(System.nanoTime());
+        return there.isEmpty() ? Duration.ZERO : there.get().monotonic().ahead(monotonicNow());
     }
 
     /** The parameters of the stub in its memory, or empty when a function does not jump to the stub. */
@@ -143,6 +147,10 @@ final class SkewedProcess {
             LocalProcess.pause(i);
         }
         throw new IOException("a thread of " + process + " was inside the vDSO at each of " + TRIES + " looks");
+    }
+
+    private long monotonicNow() {
+        return System.nanoTime() + monotonicLead;
     }
 
     private static long wallNow() {

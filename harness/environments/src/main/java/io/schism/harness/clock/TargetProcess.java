@@ -8,6 +8,11 @@ public interface TargetProcess {
     /** The start and the end of the vDSO in the address space of the process. */
     AddressRange vdso() throws IOException;
 
+    /** How many nanoseconds the monotonic clock of its machine is ahead of {@link System#nanoTime()}. A drift is counted on that clock. */
+    default long monotonicLead() throws IOException {
+        return 0;
+    }
+
     /** Reads memory of the process. */
     byte[] read(long address, int length) throws IOException;
 

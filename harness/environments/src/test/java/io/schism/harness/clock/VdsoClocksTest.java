@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.schism.harness.Needs;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.ClockControl.Skew;
 import io.schism.nemesis.target.Node;
@@ -99,6 +100,34 @@ class VdsoClocksTest {
         clocks.started(NODE);
 
         assertThat(child.aheadOfUs()).isCloseTo(Duration.ofMinutes(-30), SLACK);
+    }
+
+    /** Go's runtime sends its threads signals all the time. One that came back to a stub that was gone took its etcd down. */
+    @Test
+    void aThreadThatASignalInterruptedInTheStubSurvivesTheHealing() throws Exception {
+        Needs.program("perl", "perl");
+        Process perl = new ProcessBuilder("perl", "-MPOSIX", "-e", """
+        $| = 1;
+        sigaction(SIGUSR1, POSIX::SigAction->new(sub { print "interrupted\\n"; <STDIN>; $back = 1 }));
+        while (1) { $back = 0; print "running\\n"; $now = time until $back }
+        """).start();
+        try (BufferedReader said = perl.inputReader(StandardCharsets.US_ASCII)) {
+            assertThat(said.readLine()).isEqualTo("running");
+            SkewedProcess skewed = SkewedProcess.of(new LocalProcess(perl.pid()));
+            for (int round = 0; round < 20; round++) {
+                skewed.skew(new Skew(Duration.ofHours(1), 0), Skew.NONE);
+                new ProcessBuilder("kill", "-USR1", Long.toString(perl.pid()))
+                        .start()
+                        .waitFor();
+                assertThat(said.readLine()).isEqualTo("interrupted");
+                skewed.restore();
+                perl.getOutputStream().write('\n');
+                perl.getOutputStream().flush();
+                assertThat(said.readLine()).isEqualTo("running");
+            }
+        } finally {
+            perl.destroyForcibly();
+        }
     }
 
     @Test

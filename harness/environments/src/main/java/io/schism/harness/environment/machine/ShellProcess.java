@@ -18,8 +18,8 @@ public abstract class ShellProcess implements TargetProcess {
         this.folder = "/proc/" + pid;
     }
 
-    /** Fails as reading a file would, so that callers see a process that has died meanwhile. */
-    private String run(String command) throws IOException {
+    /** Runs a command. Fails as reading a file would, so that callers see a process that has died meanwhile. */
+    protected final String run(String command) throws IOException {
         try {
             return shell.run(command);
         } catch (FaultException e) {

@@ -31,6 +31,14 @@ final class SshProcess extends ShellProcess {
         }
     }
 
+    /** Right to about 10 ms, on a machine that was never suspended. */
+    @Override
+    public long monotonicLead() throws IOException {
+        long before = System.nanoTime();
+        double seconds = Double.parseDouble(run("cut -d ' ' -f 1 /proc/uptime"));
+        return Math.round(seconds * 1e9) - before - (System.nanoTime() - before) / 2;
+    }
+
     @Override
     public Stopped stop() throws IOException {
         try {

@@ -132,6 +132,24 @@ final class SshEnvironmentTest {
         }
     }
 
+    /** Otherwise a drift would begin with a jump of days. */
+    @Test
+    void knowsTheMonotonicClockOfAMachineThatWasStartedEarlier() throws IOException {
+        assumeTrue(Files.exists(Path.of("/proc/self/ns/time")), "needs time namespaces");
+        Path ssh = Files.writeString(
+                logs.resolve("ssh"),
+                "#!/bin/sh\nexec unshare --time --monotonic 31536000 --boottime 31536000 --fork " + machines.ssh()
+                        + " \"$@\"\n");
+        assertThat(ssh.toFile().setExecutable(true)).isTrue();
+        try (SshProgram program = new SshProgram(ssh.toString());
+                SshMachine machine = new SshMachine(program, "m1", N1, () -> {})) {
+            machine.take("test");
+
+            assertThat(Duration.ofNanos(new SshProcess(machine, 1, () -> false).monotonicLead()))
+                    .isBetween(Duration.ofDays(364), Duration.ofDays(400));
+        }
+    }
+
     @Test
     void refusesBeforeAnythingIsChanged() throws IOException, InterruptedException {
         machines.run("m3", "rm /var/lib/schism/may-break");
