@@ -3,12 +3,12 @@ package io.schism.harness.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.Verdict;
+import io.schism.harness.Leftovers;
 import io.schism.harness.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,12 +68,7 @@ final class LimitFaultsTest {
 
     private static List<Path> groups(Path run) throws Exception {
         String name = "schism-" + run.toRealPath().getFileName() + ".";
-        try (Stream<Path> all = Files.find(
-                Path.of("/sys/fs/cgroup"),
-                20,
-                (path, attributes) -> path.getFileName().toString().startsWith(name))) {
-            return all.toList();
-        }
+        return Leftovers.controlGroups(name);
     }
 
     private static String planned(int id, String at, String fault, String variant) {

@@ -3,6 +3,7 @@ package io.schism.harness.environment.local;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.harness.Await;
+import io.schism.harness.Leftovers;
 import io.schism.harness.Needs;
 import io.schism.harness.clock.VdsoProbe;
 import io.schism.nemesis.family.SharedProcesses;
@@ -16,13 +17,11 @@ import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,12 +69,7 @@ final class LimitedNodesTest {
     /** The control groups of the run in this directory that are there now. */
     static List<Path> groups(Path run) throws IOException {
         String name = "schism-" + run.getFileName().toString().replaceAll("[^a-zA-Z0-9_-]", "-") + ".";
-        try (Stream<Path> all = Files.find(
-                Path.of("/sys/fs/cgroup"),
-                20,
-                (path, attributes) -> path.getFileName().toString().startsWith(name))) {
-            return all.toList();
-        }
+        return Leftovers.controlGroups(name);
     }
 
     @Test

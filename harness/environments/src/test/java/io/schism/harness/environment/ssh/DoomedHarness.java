@@ -16,12 +16,16 @@ import java.util.stream.Collectors;
 
 /** A harness of its own process, to be killed: two nodes, one frozen and one paused, cut off from each other. Prints their processes, waits for ever. */
 final class DoomedHarness {
+    /** The name of the run. All test machines have one kernel, so tests in two JVMs would otherwise share their control groups. */
+    static final String RUN =
+            System.getProperty("run", "test" + ProcessHandle.current().pid());
+
     private DoomedHarness() {}
 
     /** The options of a run whose nodes only sleep. */
     static SshOptions sleepers(List<String> hosts, Path logs) {
         return new SshOptions(
-                "test",
+                RUN,
                 hosts,
                 hosts.size(),
                 logs,

@@ -47,6 +47,7 @@ final class SelfHealingTest {
         }
         ProcessBuilder builder = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Drun=" + DoomedHarness.RUN,
                 "-cp",
                 System.getProperty("java.class.path"),
                 DoomedHarness.class.getName(),
@@ -104,7 +105,7 @@ final class SelfHealingTest {
 
         SshProgram ssh = new SshProgram(machines.ssh());
         assertThat(SshHosts.clean(ssh, MACHINES))
-                .containsExactly("m1: removed what run test had left", "m2: nothing to clean up");
+                .containsExactly("m1: removed what run " + DoomedHarness.RUN + " had left", "m2: nothing to clean up");
         assertThat(alive(nodes.get(0))).isFalse();
         assertThat(whole("m1")).isTrue();
     }

@@ -84,7 +84,8 @@ public final class TestMachines implements AutoCloseable {
         return run(
                 machine,
                 "nft list ruleset; ls -A /var/lib/schism; ip -o link; tc qdisc;"
-                        + " find /sys/fs/cgroup -maxdepth 3 -name schism-test-n" + machine.substring(1));
+                        + " find /sys/fs/cgroup -maxdepth 3 -name schism-" + DoomedHarness.RUN + "-n"
+                        + machine.substring(1) + " 2>/dev/null");
     }
 
     @Override
