@@ -1,7 +1,5 @@
 package io.schism.harness.environment.network;
 
-import static io.schism.harness.environment.network.Netem.DEVICE;
-
 import io.schism.harness.environment.network.Netem.Counters;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.NetworkControl.Imposed;
@@ -27,14 +25,15 @@ final class NetemBands {
     static final int MOST = 15;
 
     private static final String ROOT = "5c15:";
-    private static final String PRIO = "qdisc add dev " + DEVICE + " root handle " + ROOT
-            + " prio bands 16 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0";
-    private static final String SHOW = "tc -s qdisc show dev " + DEVICE;
+    private static final String PRIO =
+            " root handle " + ROOT + " prio bands 16 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0";
+    private static final String SHOW = "tc -s qdisc show dev ";
     private static final Pattern IMPAIRED = Pattern.compile(" (delay|loss|reorder|corrupt) ");
     /** How often, every 20 ms, we look whether a netem that is to be removed is empty. */
     private static final int LOOKS = 25;
 
     private final Netem.Shell shell;
+    private final String device;
     private final ToIntFunction<String> bands;
     private final Map<Integer, List<Stage>> chains = new TreeMap<>();
 
@@ -44,13 +43,14 @@ final class NetemBands {
      * @param shell runs commands in the pod
      * @param bands the band of a node, by its address; from 2 to 16
      */
-    NetemBands(Netem.Shell shell, ToIntFunction<String> bands) {
+    NetemBands(Netem.Shell shell, String device, ToIntFunction<String> bands) {
+        this.device = device;
         this.shell = shell;
         this.bands = bands;
     }
 
     /** One netem in a band. */
-    private static final class Stage {
+    private final class Stage {
         private final int band;
         private final int number;
         private final String parent;
@@ -67,7 +67,7 @@ final class NetemBands {
         }
 
         String place() {
-            return "dev " + DEVICE + " parent " + parent + " handle " + handle() + ":";
+            return "dev " + device + " parent " + parent + " handle " + handle() + ":";
         }
     }
 
@@ -80,7 +80,7 @@ final class NetemBands {
         List<String> lines = new ArrayList<>();
         List<Stage> stages = new ArrayList<>();
         if (chains.isEmpty()) {
-            lines.add(PRIO);
+            lines.add("qdisc add dev " + device + PRIO);
         }
         for (String address : addresses) {
             int band = bands.applyAsInt(address);
@@ -91,7 +91,7 @@ final class NetemBands {
             Stage stage = new Stage(band, Netem.free(this::taken), parent);
             lines.add("qdisc add " + stage.place() + " " + netem.arguments());
             if (chain.isEmpty()) {
-                lines.add("filter add dev " + DEVICE + " parent " + ROOT + " protocol ip prio " + band
+                lines.add("filter add dev " + device + " parent " + ROOT + " protocol ip prio " + band
                         + " u32 match ip dst " + address + "/32 flowid " + parent);
             }
             chain.add(stage);
@@ -124,7 +124,7 @@ final class NetemBands {
                 kept--;
             }
             if (kept == 0) {
-                lines.add("filter del dev " + DEVICE + " parent " + ROOT + " protocol ip prio " + band);
+                lines.add("filter del dev " + device + " parent " + ROOT + " protocol ip prio " + band);
             } else {
                 stages.stream().filter(stage -> stage.band == band).forEach(quiet::add);
             }
@@ -140,7 +140,7 @@ final class NetemBands {
         if (!doomed.isEmpty()) {
             shell.run(Netem.removal(
                     all
-                            ? List.of("qdisc del dev " + DEVICE + " root handle " + ROOT)
+                            ? List.of("qdisc del dev " + device + " root handle " + ROOT)
                             : first.stream()
                                     .map(stage -> "qdisc del " + stage.place())
                                     .toList()));
@@ -152,19 +152,19 @@ final class NetemBands {
 
     /** Waits half a second at most; packets still queued for a slow line are lost then. */
     private void awaitEmpty(Collection<Stage> doomed) {
-        String look = SHOW;
+        String look = SHOW + device;
         for (int i = 0; i < LOOKS && !doomed.isEmpty(); i++) {
             Map<String, Counters> counters = Counters.parse(shell.run(look));
             if (doomed.stream()
                     .allMatch(stage -> Counters.of(stage.handle(), counters).waiting() == 0)) {
                 return;
             }
-            look = "sleep 0.02; " + SHOW;
+            look = "sleep 0.02; " + SHOW + device;
         }
     }
 
     private void requireGone(List<Stage> quiet, List<Stage> doomed, boolean all) {
-        for (String line : shell.run("tc qdisc show dev " + DEVICE).split("\n")) {
+        for (String line : shell.run("tc qdisc show dev " + device).split("\n")) {
             boolean left = ofAny(doomed, line)
                     || (all && line.contains(" " + ROOT + " "))
                     || (IMPAIRED.matcher(line).find() && ofAny(quiet, line));
@@ -194,7 +194,7 @@ final class NetemBands {
                 if (closed) {
                     return 0;
                 }
-                Map<String, Counters> counters = Counters.parse(shell.run(SHOW));
+                Map<String, Counters> counters = Counters.parse(shell.run(SHOW + device));
                 return stages.stream()
                         .map(stage -> Counters.of(stage.handle(), counters))
                         .mapToLong(netem.hits())

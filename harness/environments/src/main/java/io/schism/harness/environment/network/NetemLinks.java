@@ -97,7 +97,8 @@ final class NetemLinks {
             return lanes.computeIfAbsent(sender, from -> new NetemLanes(command -> pods.run(from, command)))
                     .impose(netem, receivers);
         }
-        return bands.computeIfAbsent(sender, from -> new NetemBands(command -> pods.run(from, command), this::band))
+        return bands.computeIfAbsent(
+                        sender, from -> new NetemBands(command -> pods.run(from, command), Netem.DEVICE, this::band))
                 .impose(netem, receivers);
     }
 

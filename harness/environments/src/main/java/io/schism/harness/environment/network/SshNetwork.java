@@ -2,7 +2,6 @@ package io.schism.harness.environment.network;
 
 import io.schism.harness.environment.machine.Machine;
 import io.schism.harness.environment.network.Machines.End;
-import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.NetworkControl;
@@ -22,6 +21,7 @@ import java.util.function.Function;
 public final class SshNetwork implements NetworkControl {
     private final PacketFilter filter;
     private final Probes probes;
+    private final NetemDetours detours;
 
     /**
      * The network of a run.
@@ -37,6 +37,7 @@ public final class SshNetwork implements NetworkControl {
                 "",
                 parallel);
         this.filter = new PacketFilter(machine, machines, SshNetwork::ofTheRun);
+        this.detours = new NetemDetours(machines);
         this.probes = new Probes(machine, machines, probePort);
     }
 
@@ -56,18 +57,15 @@ public final class SshNetwork implements NetworkControl {
 
     @Override
     public Optional<String> refusal(LinkImpairment impairment) {
-        return PacketImpairment.of(impairment).rule().isPresent()
-                ? Optional.empty()
-                : Optional.of(impairment.kind() + " would change the queue of the machine's network card, which others"
-                        + " use, too; --env docker can do it");
+        return PacketImpairment.of(impairment).rule().isPresent() ? Optional.empty() : detours.refusal();
     }
 
     @Override
     public Imposed impose(LinkImpairment impairment, Collection<Link> links) {
-        String rule = PacketImpairment.of(impairment)
-                .rule()
-                .orElseThrow(() -> new FaultException(refusal(impairment).orElse(impairment.kind())));
-        return filter.impose(rule, links);
+        PacketImpairment packets = PacketImpairment.of(impairment);
+        return packets.rule()
+                .map(rule -> filter.impose(rule, links))
+                .orElseGet(() -> detours.impose(packets.netem().orElseThrow(), links));
     }
 
     @Override

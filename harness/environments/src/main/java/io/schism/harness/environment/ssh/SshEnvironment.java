@@ -46,6 +46,7 @@ public final class SshEnvironment implements Environment {
     private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(2);
     private static final int REACHABLE_MILLIS = 3_000;
     private static final int SAMPLES = 30;
+    private static final int PROBES = 10;
 
     private final SshMachines machines;
     private final List<Node> nodes;
@@ -130,17 +131,21 @@ public final class SshEnvironment implements Environment {
                         e);
             }
         }
-        List<Link> links = new ArrayList<>();
         for (Node from : nodes) {
-            nodes.stream().filter(to -> to.compareTo(from) > 0).forEach(to -> links.add(new Link(from, to)));
+            nodes.stream().filter(to -> to.compareTo(from) > 0).forEach(to -> requireOpenPorts(new Link(from, to)));
         }
-        network.probe(links).ifPresent(answers -> {
-            if (answers.answered() < links.size()) {
-                throw new EnvironmentException("the machines do not all reach each other (" + answers.sentence()
-                        + "); open the ports " + SshMachine.PROBE_PORT + " to " + SshMachine.PEER_PORT
-                        + " between them");
+    }
+
+    /** A probe waits less than a second, so a busy machine can miss one. */
+    private void requireOpenPorts(Link link) {
+        for (int i = 0; i < PROBES; i++) {
+            if (network.probe(List.of(link)).orElseThrow().answered() > 0) {
+                return;
             }
-        });
+        }
+        throw new EnvironmentException(machine(link.from()).host() + " does not reach "
+                + machine(link.to()).host() + "; open the ports " + SshMachine.PROBE_PORT + " to "
+                + SshMachine.PEER_PORT + " between them");
     }
 
     /**

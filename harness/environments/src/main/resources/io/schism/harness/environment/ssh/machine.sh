@@ -213,9 +213,38 @@ follow() {
   kill $!
 }
 
+# Makes a network device of our own, unless it is there. What is sent to it passes its queue, and then leaves by the card that it was meant for.
+device() {
+  ip link show "$1" >/dev/null 2>&1 && return
+  modprobe ifb numifbs=0 2>/dev/null # otherwise the module brings two devices
+  ip link add name "$1" type ifb || return
+  ip link set "$1" addrgenmode none 2>/dev/null
+  ip link set "$1" up
+}
+
+# detour CHAIN ADDRESS DEVICE PRIORITY CONDITION: sends the packets of the run for this address through such a device.
+detour() {
+  [[ $(ip -o route get "$2") =~ \ dev\ ([^ ]+) ]] || return
+  nft -f - <<END
+add chain netdev schism $1 { type filter hook egress device "${BASH_REMATCH[1]}" priority $4; }
+add rule netdev schism $1 ip daddr $2 tcp dport @peers $5 fwd to "$3"
+add rule netdev schism $1 ip daddr $2 tcp sport @peers $5 fwd to "$3"
+END
+}
+
+# Ends a detour, if it was begun.
+end_detour() {
+  ! nft list chain netdev schism "$1" >/dev/null 2>&1 || nft delete chain netdev schism "$1"
+}
+
 # Makes the machine whole again, what hurts most first.
 undo() {
+  local name
   nft delete table inet schism 2>/dev/null
+  nft delete table netdev schism 2>/dev/null
+  for name in $(ip -o link show type ifb 2>/dev/null | grep -oE ' schism[0-9]+:'); do
+    ip link delete "${name%:}"
+  done
   erase "$run.over"
   # After this, a node that is just starting cannot sign any more, and gives up.
   mv -T "$run" "$run.over" 2>/dev/null
@@ -236,6 +265,13 @@ erase() {
 
 # The rules of a run match only its own ports, and forget these after ten seconds.
 ports() {
+  # Only packet faults need this table, and not every kernel has its family.
+  nft -f - 2>/dev/null <<END
+add table netdev schism
+add set netdev schism peers { type inet_service; flags timeout; timeout 10s; }
+flush set netdev schism peers
+add element netdev schism peers { $1 }
+END
   nft -f - <<END
 flush set inet schism peers
 flush set inet schism clients

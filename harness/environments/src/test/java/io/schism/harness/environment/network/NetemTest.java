@@ -41,7 +41,7 @@ class NetemTest {
     }
 
     private NetemBands bands() {
-        return new NetemBands(this::shell, address -> Integer.parseInt(address.substring(7)) + 1);
+        return new NetemBands(this::shell, Netem.DEVICE, address -> Integer.parseInt(address.substring(7)) + 1);
     }
 
     @Test
@@ -153,6 +153,7 @@ class NetemTest {
                     }
                     return shell(command);
                 },
+                Netem.DEVICE,
                 address -> 3);
 
         assertThatThrownBy(() -> bands.impose(DELAY, List.of("10.0.0.2")))

@@ -132,6 +132,37 @@ final class SshEnvironmentTest {
         }
     }
 
+    /** What netem then does to them needs a kernel that has it: see {@code .ci/virtual-machines}. */
+    @Test
+    void onlyPacketsOfTheRunTakeADetourAndTheGuardRemovesIt() throws IOException, InterruptedException {
+        String lacks = machines.run(
+                "m1",
+                "unshare --net sh -c 'ip link add name x type ifb && nft \"add table netdev t;"
+                        + " add chain netdev t c { type filter hook egress device lo priority 0; }; add rule netdev t c fwd to x\"'");
+        assumeTrue(lacks.isEmpty(), "needs ifb and the egress hook: " + lacks);
+        String before = machines.traces("m1");
+        String card = machines.run("m1", "tc qdisc show dev eth0");
+        String peer = Files.readString(folder.resolve("m2")).split(" ")[3];
+        String passed = "tc -s qdisc show dev schism0";
+        try (SshProgram program = new SshProgram(machines.ssh());
+                SshMachine machine = new SshMachine(program, "m1", N1, () -> {})) {
+            machine.take(DoomedHarness.RUN);
+            machine.run("device", "schism0");
+            machine.run("detour", "one", peer, "schism0", 1);
+
+            assertThat(machines.run("m1", "true >/dev/tcp/" + peer + "/22; " + passed))
+                    .contains("refused", " 0 pkt");
+            String ofTheRun = "true >/dev/tcp/" + peer + "/" + SshMachine.PROBE_PORT + "; " + passed;
+            assertThat(machines.run("m1", ofTheRun)).contains("refused", " 1 pkt");
+            assertThat(machines.run("m1", "tc qdisc show dev eth0")).isEqualTo(card);
+
+            machine.run("end_detour", "one");
+            assertThat(machines.run("m1", ofTheRun)).contains("refused", " 1 pkt");
+            machine.run("detour", "two", peer, "schism0", 1);
+        }
+        assertThat(machines.traces("m1")).isEqualTo(before);
+    }
+
     /** Otherwise a drift would begin with a jump of days. */
     @Test
     void knowsTheMonotonicClockOfAMachineThatWasStartedEarlier() throws IOException {
@@ -174,9 +205,10 @@ final class SshEnvironmentTest {
 
         try (SshEnvironment first = environment("m1")) {
             assertThat(first.nodes()).containsExactly(N1);
-            assertThatThrownBy(() -> environment("m1")).hasMessageContaining("m1: run test uses it");
+            assertThatThrownBy(() -> environment("m1"))
+                    .hasMessageContaining("m1: run " + DoomedHarness.RUN + " uses it");
             assertThat(SshHosts.clean(new SshProgram(machines.ssh()), List.of("m1")))
-                    .containsExactly("m1: left alone, because run test still uses it");
+                    .containsExactly("m1: left alone, because run " + DoomedHarness.RUN + " still uses it");
             assertThat(first.lost()).isEmpty();
         }
     }
