@@ -63,6 +63,13 @@ final class ConsistencyExtension implements InvocationInterceptor {
                 .timeLimit(Durations.parse(asked.timeLimit())
                         .orElseThrow(() -> new ExtensionConfigurationException("timeLimit (" + asked.timeLimit()
                                 + ") is not a duration; write it as " + Durations.EXAMPLES)));
+        for (String setting : asked.set()) {
+            String[] sides = setting.split("=", 2);
+            if (sides.length < 2) {
+                throw new ExtensionConfigurationException("set (" + setting + ") has no value; write it as NAME=VALUE");
+            }
+            test.set(sides[0], sides[1]);
+        }
         if (asked.specification() == Void.class) {
             test.workload(asked.workload());
         } else {

@@ -43,6 +43,9 @@ public @interface ConsistencyTest {
     /** Which faults to inject; see {@link ClusterTest#faults}. */
     String[] faults() default {};
 
+    /** Settings of the cluster, each as {@code NAME=VALUE}; see {@link ClusterTest#set}. */
+    String[] set() default {};
+
     /** How long clients go on: {@code 500ms}, {@code 20s}, {@code 5m}. */
     String timeLimit() default "10s";
 

@@ -5,6 +5,9 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 
 import io.schism.harness.custom.Cluster;
 import io.schism.harness.custom.ClusterClient;
+import io.schism.harness.custom.ProcessCluster;
+import io.schism.harness.custom.ProcessNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +50,34 @@ class ConsistencyExtensionTest {
     @Test
     void whatTheMachineLacksSkipsTheTest() {
         assertThat(execute(Impossible.class).getTestsAbortedCount()).isEqualTo(1);
+    }
+
+    @Test
+    void aSettingReachesTheCommandOfANode() {
+        assertThat(execute(WithSetting.class).getFailures().get(0).getException())
+                .hasMessageContaining("colour=red");
+    }
+
+    static class WithSetting {
+        final Cluster cluster = new ProcessCluster() {
+            @Override
+            protected Map<String, String> settings() {
+                return Map.of("colour", "blue");
+            }
+
+            @Override
+            protected List<String> command(ProcessNode node, List<ProcessNode> all) {
+                throw new IllegalStateException("colour=" + setting("colour"));
+            }
+
+            @Override
+            public ClusterClient client() {
+                return (operation, arguments) -> null;
+            }
+        };
+
+        @ConsistencyTest(set = "colour=red")
+        void doesNotStart() {}
     }
 
     private static TestExecutionSummary execute(Class<?> tests) {

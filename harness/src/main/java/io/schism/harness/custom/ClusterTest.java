@@ -8,7 +8,9 @@ import io.schism.harness.run.TestRun;
 import io.schism.results.report.ConsoleSummary;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 
@@ -34,6 +36,7 @@ public final class ClusterTest {
             .runs(Path.of("target", "schism"))
             .rate(100)
             .faults("none");
+    private final Map<String, String> settings = new LinkedHashMap<>();
     private Specification specification = Specification.named("register");
     private Duration timeLimit = Duration.ofSeconds(10);
     private long seed = 1L + new Random().nextInt(SEEDS);
@@ -49,7 +52,7 @@ public final class ClusterTest {
     }
 
     /**
-     * What clients do and what the system promises: {@code register}, {@code set}, {@code counter}, {@code append}, {@code wr} or {@code unique-ids}.
+     * What clients do and what the system promises: {@code register}, {@code set}, {@code counter}, {@code append}, {@code wr}, {@code unique-ids} or {@code fencing}.
      * {@link ClusterClient} says what each asks of a client.
      *
      * @throws IllegalArgumentException for any other name
@@ -79,6 +82,12 @@ public final class ClusterTest {
      */
     public ClusterTest faults(String... names) {
         options.faults(CustomFaults.checked(cluster, List.of(names)));
+        return this;
+    }
+
+    /** Gives one of the {@link ProcessCluster#settings} another value. The run refuses a name that is not among them. */
+    public ClusterTest set(String name, String value) {
+        settings.put(name, value);
         return this;
     }
 
@@ -125,6 +134,7 @@ public final class ClusterTest {
         CustomType system = CustomType.of(cluster, List.of(specification.workload(prefix)), runs);
         return new TestRun(
                         options.system(system)
+                                .settings(settings)
                                 .nodes(cluster.nodes())
                                 .timeLimit(timeLimit)
                                 .seed(seed)
