@@ -44,6 +44,10 @@ public final class BugLedger {
     private static final String CUT_LEADER = ETCD + "--etcd-binary 3.7 --workload lease --faults partition:leader"
             + " --fault-interval 8s --time-limit 40s" + WITHOUT_FAST_RENEWAL;
 
+    private static final String PAUSED =
+            ETCD + "--etcd-binary 3.7 --workload lease --fault-interval 5s --time-limit 40s" + WITHOUT_FAST_RENEWAL
+                    + " --faults pause:";
+
     private static final String LATE_STATE = ETCD + "--etcd-binary 3.7 --workload lease --call-timeout 3s"
             + " --plan ledger:late-state --time-limit 34s";
 
@@ -207,6 +211,14 @@ public final class BugLedger {
                     .guilty(CUT_LEADER)
                     .healthy(CUT_LEADER + " --set heartbeat=50ms --set election-timeout=250ms")
                     .convicted(9, 10, 43),
+            row("etcd-leases-after-pause", "etcd 3.5 to 3.7, leases", "pause of the leader")
+                    .breaks("a lease lives as long as it is renewed", """
+                            A leader that wakes up after a pause believes that leases have run out, although they were renewed at its \
+                            successor, and has them revoked. The healthy twin pauses followers""")
+                    .recognizedBy(Signature.of(Rule.LEASES_AFTER_PAUSE, "etcd", Map.of()))
+                    .guilty(PAUSED + "leader")
+                    .healthy(PAUSED + "follower")
+                    .convicted(5, 5, 44),
             row(
                             "etcd-renewed-after-revocation",
                             "etcd 3.7, FastLeaseKeepAlive (its default)",
