@@ -127,7 +127,7 @@ public final class RunOptions {
             names = "--concurrency",
             paramLabel = "N",
             description = "Clients at the same time, such as 10, or 2n for two per node; 4n by default, 2n for"
-                    + " maelstrom, and 16n for the workload store on etcd.")
+                    + " maelstrom, and 16n for the workload store.")
     private @Nullable String concurrency;
 
     @Option(
@@ -221,9 +221,7 @@ public final class RunOptions {
                 Optional.ofNullable(plan),
                 timeLimit,
                 rate == null ? doing.usualRate() : rate,
-                concurrency == null
-                        ? Math.min(doing.usualProcesses(), type.mostProcesses()) * count
-                        : processes(concurrency, count),
+                concurrency == null ? doing.usualProcesses() * count : processes(concurrency, count),
                 operationsPerKey(),
                 seed == null ? 0 : seed,
                 allSettings(aimed ? type.frequentSnapshots() : Map.of()),

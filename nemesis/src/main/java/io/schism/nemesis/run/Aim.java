@@ -13,11 +13,12 @@ import java.util.stream.Stream;
  * time-out of a second; {@link Aiming} holds the faults longer when they were not enough.
  */
 public enum Aim {
-    /** It hears nothing first, so old answers wait for it. Then nobody hears it, and the others elect another. */
+    /** Its log stands still, as in an idle cluster. Then it hears nothing, so old answers wait for it. Then nobody hears it, and another is elected. */
     CUT_LEADER(
             "reads at a deposed leader",
-            new Step(0, 3400, "partition", "deaf-leader", Map.of()).optional(),
-            new Step(400, 3000, "partition", "leader", Map.of())),
+            new Step(0, 400, "disk", "slow-fsync", Map.of("target", "all", "delay", "700ms")).optional(),
+            new Step(250, 3100, "partition", "deaf-leader", Map.of()).optional(),
+            new Step(350, 3000, "partition", "leader", Map.of())),
 
     /** It wakes up with requests and timers from a term that is over. */
     PAUSED_LEADER("leaders deposed without knowing it", new Step(0, 2600, "pause", "leader", Map.of())),
@@ -37,11 +38,11 @@ public enum Aim {
             "disks that failed or were slow",
             new Step(0, 3500, "disk", "slow-fsync", Map.of("target", "leader", "delay", "3500ms"))),
 
-    /** Syncs are slow, so whatever is acknowledged before its sync is lost. */
+    /** Syncs are slow, so whatever is acknowledged before its sync is lost. After the first slow one, all nodes wait with the same writes. */
     POWER_FAILURE(
             "writes acknowledged just before a power failure",
-            new Step(0, 1200, "disk", "slow-fsync", Map.of("target", "all", "delay", "2s")).optional(),
-            new Step(400, 300, "power", "all", Map.of())),
+            new Step(0, 1600, "disk", "slow-fsync", Map.of("target", "all", "delay", "500ms")).optional(),
+            new Step(600, 300, "power", "all", Map.of())),
 
     /** All that is only in memory is lost. A power failure does that, too. */
     ALL_KILLED("stops of all nodes at once", new Step(0, 300, "kill", "all", Map.of()));
@@ -68,6 +69,14 @@ public enum Aim {
     /** Whether the whole cluster has to start again, which can take the rest of a run. */
     boolean stopsAll() {
         return this == POWER_FAILURE || this == ALL_KILLED;
+    }
+
+    /** The faults of all aims, each as {@code family:variant}. */
+    public static Set<String> faults() {
+        return Stream.of(values())
+                .flatMap(aim -> aim.steps.stream())
+                .map(step -> step.fault + ":" + step.variant)
+                .collect(Collectors.toUnmodifiableSet());
     }
 
     /** The controls that the faults of all aims use. */

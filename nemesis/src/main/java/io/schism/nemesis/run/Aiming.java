@@ -33,6 +33,10 @@ public final class Aiming {
     private static final int COUNTED_ROUNDS = 4;
 
     private static final Duration QUIET = Duration.ofSeconds(2);
+    private static final Duration ROUND = Duration.ofSeconds(25);
+
+    /** What the aim that stops all nodes needs, with the rest before it. */
+    private static final Duration LAST_AIM = Duration.ofMillis(3200);
 
     private final Map<Aim, List<Aim.Step>> possible = new EnumMap<>(Aim.class);
     private final List<Repertoire.LeftOut> leftOut = new ArrayList<>();
@@ -80,6 +84,13 @@ public final class Aiming {
         return quiet;
     }
 
+    /** Until when to wait for the cluster to recover: as long as {@code wished}, but the stop of all nodes must still fit into the run. */
+    Duration waitsUntil(Duration wished) {
+        return round.size() == 1 && round.element().stopsAll()
+                ? Collections.min(List.of(wished, end.minus(LAST_AIM)))
+                : wished;
+    }
+
     /**
      * The faults of the next aim that there is time for; none when the run is too near its end.
      *
@@ -105,7 +116,9 @@ public final class Aiming {
         List<Aim> aims = new ArrayList<>(possible.keySet());
         Collections.shuffle(aims, random);
         aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.situation()))
-                .thenComparing(Aim::stopsAll));
+                .thenComparing(Aim::stopsAll)
+                // A node may start slowly. A run that is too short for a round must not always go without the kill.
+                .thenComparing(aim -> aim == Aim.KILLED_LEADER && end.compareTo(ROUND) > 0));
         aims.stream()
                 .filter(aim -> missing.contains(aim.situation()))
                 .forEach(aim -> misses.merge(aim, 1, Integer::sum));

@@ -90,7 +90,7 @@ public final class Nemesis implements AutoCloseable {
                 int first = threads.size();
                 dispatchInOrder(plan);
                 awaitUnlessStopped(() -> endedFrom(first));
-                Duration patience = now().plus(RECOVERY);
+                Duration patience = aiming.waitsUntil(now().plus(RECOVERY));
                 awaitUnlessStopped(() -> recovered() || now().compareTo(patience) > 0);
                 at = now().plus(BETWEEN_AIMS);
             }

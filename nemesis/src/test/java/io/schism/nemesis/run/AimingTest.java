@@ -45,6 +45,18 @@ class AimingTest {
     }
 
     @Test
+    void aNodeThatStartsSlowlyCostsNoAim() {
+        Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
+        assertThat(aiming.waitsUntil(RUN)).isEqualTo(RUN);
+
+        assertThat(round(aiming, 5)).extracting(PlannedFault::label).endsWith("kill:leader");
+        Duration latest = aiming.waitsUntil(RUN).plusSeconds(1);
+        assertThat(aiming.next(() -> latest, Set::of).faults())
+                .extracting(PlannedFault::label)
+                .endsWith("power:all");
+    }
+
+    @Test
     void theSeedDecidesTheOrder() {
         List<PlannedFault> first = round(new Aiming(catalog, cluster.allControls(), RUN, 1), 6);
 
@@ -86,15 +98,15 @@ class AimingTest {
                 catalog, controls, NemesisOptions.ofDefaults(), () -> System.nanoTime() - start, events::add)) {
             nemesis.start(new Aiming(catalog, controls, RUN, 1), Set::of);
             int begun =
-                    Polling.until(count -> count >= 3, () -> nemesis.summary().begun(), Duration.ofMillis(20), RUN);
-            assertThat(begun).isGreaterThanOrEqualTo(3);
+                    Polling.until(count -> count >= 4, () -> nemesis.summary().begun(), Duration.ofMillis(20), RUN);
+            assertThat(begun).isGreaterThanOrEqualTo(4);
         }
 
         assertThat(events.stream()
                         .filter(event -> Set.of("planned", "begun").contains(event.event()))
-                        .map(event -> event.event() + " " + event.planned().fault()))
+                        .map(event -> event.event() + " " + event.planned().id()))
                 .startsWith(
-                        "planned pause", "begun pause", "planned packet", "begun packet", "planned kill", "begun kill");
+                        "planned 1", "begun 1", "planned 2", "begun 2", "planned 3", "begun 3", "planned 4", "begun 4");
         assertThat(cluster.healthy()).isTrue();
     }
 

@@ -10,6 +10,7 @@ import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Changes;
 import io.schism.checkers.replay.StoreRequest.Compact;
 import io.schism.checkers.replay.StoreRequest.Delete;
+import io.schism.checkers.replay.StoreRequest.Get;
 import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Release;
@@ -30,13 +31,19 @@ import java.util.random.RandomGenerator;
 
 /**
  * Every node has a thread that follows its changes, and another that has some of them told again. Where the store has leases, a thread of each node
- * keeps some alive, another changes leases, and a third waits for locks. All others write, and read what was written on another node.
+ * keeps some alive, another changes leases, and a third waits for locks. Where it has none, some threads take turns to read, so that a node is still asked
+ * while its writers wait. All others write, and read what was written on another node.
  */
 final class StoreGenerator implements Generator {
     private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long LEASE_LIFE = TimeUnit.SECONDS.toNanos(5);
     /** When a lease was granted that is to be revoked now. */
     private static final long TO_REVOKE = -2 * LEASE_LIFE;
+
+    /** So many threads of a node take turns to read, one every {@link #PAUSE}. Each has an answer or a time-out behind it when its turn comes. */
+    private static final int ASKERS = 12;
+
+    private static final int FIRST_ASKER = 4;
 
     private static final String LOCK = "lock";
     private static final String ELECTION = "election";
@@ -66,6 +73,7 @@ final class StoreGenerator implements Generator {
     private enum Role {
         FOLLOWS,
         USES,
+        ASKS,
         CHANGES_LEASES,
         KEEPS_LEASES,
         LOCKS,
@@ -77,6 +85,9 @@ final class StoreGenerator implements Generator {
         int threads = known.seats.length;
         if (threads < 2 * nodes) {
             return thread == 0 ? Role.FOLLOWS : Role.USES;
+        }
+        if (!leases && thread / nodes >= FIRST_ASKER && thread / nodes < FIRST_ASKER + ASKERS) {
+            return Role.ASKS;
         }
         return switch (thread / nodes) {
             case 0 -> Role.FOLLOWS;
@@ -113,16 +124,18 @@ final class StoreGenerator implements Generator {
                     case CHANGES_LEASES -> changeLease(after, thread, context.time(), random);
                     case KEEPS_LEASES -> keepLeases(after, thread % nodes);
                     case LOCKS -> lockWork(after, thread, context.time(), random);
+                    case ASKS -> new Get(KnownState.key(0));
                     case USES -> use(after, thread % nodes, random);
                 };
-        after.seats[thread] = after.seats[thread].asking(request, context.time() + rest(role));
+        after.seats[thread] = after.seats[thread].asking(request, context.time() + rest(role, thread, context.time()));
         return new Emit(
                 context.invocation(thread, Task.of(request.f(), request.json())),
                 new StoreGenerator(nodes, leases, extras, sizes, after));
     }
 
-    private long rest(Role role) {
+    private long rest(Role role, int thread, long now) {
         return switch (role) {
+            case ASKS -> ASKERS * PAUSE - Math.floorMod(now - thread / nodes * PAUSE, ASKERS * PAUSE);
             case CHANGES_LEASES -> PAUSE;
             case KEEPS_LEASES -> Math.min(PAUSE, TimeUnit.SECONDS.toNanos(sizes.leaseSeconds()) / 3 / herd());
             case LOOKS_BACK -> 3 * PAUSE;
@@ -180,7 +193,8 @@ final class StoreGenerator implements Generator {
     private StoreRequest use(KnownState after, int node, RandomGenerator random) {
         Requests requests = new Requests(after, random, leases, extras, sizes);
         int unread = after.unread[node];
-        if (unread == 0) {
+        // Some write anyway. Otherwise the fastest node would do all writes, and the others all reads.
+        if (unread == 0 || random.nextInt(5) == 0) {
             return requests.write();
         }
         int key = Integer.numberOfTrailingZeros(unread);

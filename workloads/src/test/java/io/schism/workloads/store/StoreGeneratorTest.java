@@ -71,6 +71,24 @@ class StoreGeneratorTest {
                         "put {key=held0.9, value=v3, lease=9}");
     }
 
+    @Test
+    void aNodeIsStillAskedWhileItsWritersWait() {
+        Context context = Context.of(16, 1).invoked(0).invoked(1).invoked(2).invoked(3);
+        Generator generator = new StoreGenerator(16, 1, false, Set.of(), Sizes.of(1));
+        List<Integer> reads = new ArrayList<>();
+        for (long tenths = 0; tenths < 30; tenths++) {
+            int sent = 0;
+            while (sent < 20 && generator.next(context.at(tenths * 100_000_000)) instanceof Emit emit) {
+                assertThat(emit.operation().f()).isEqualTo("get");
+                generator = emit.rest();
+                sent++;
+            }
+            reads.add(sent);
+        }
+
+        assertThat(reads.subList(1, reads.size())).containsOnly(1);
+    }
+
     private static Emit next(Emit asked, Operation.Type type, @Nullable Object value, Context context) {
         Operation sent = asked.operation();
         Operation answer = new Operation(1, 1, sent.process(), type, sent.f(), null, value, null);

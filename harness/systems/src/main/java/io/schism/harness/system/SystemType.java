@@ -104,11 +104,6 @@ public interface SystemType {
         return TransactionShape.USUAL;
     }
 
-    /** More clients per node only slow each other down. Workloads start no more by default. */
-    default int mostProcesses() {
-        return Integer.MAX_VALUE;
-    }
-
     /** What checkers are told about its promise under these settings: the strictest, unless one of them says less. */
     default CheckerOptions promise(Map<String, String> settings) {
         return CheckerOptions.ofDefaults();

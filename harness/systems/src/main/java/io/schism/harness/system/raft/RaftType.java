@@ -27,12 +27,6 @@ public final class RaftType implements SystemType {
         return RaftSettings.ALL;
     }
 
-    /** A JVM that has just started answers more calls too late than in time when there are more. */
-    @Override
-    public int mostProcesses() {
-        return 4;
-    }
-
     @Override
     public String notes() {
         return """
