@@ -1,6 +1,7 @@
 package io.schism.harness.nights;
 
 import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.run.Aiming;
 import io.schism.results.night.NightRun;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,12 +11,15 @@ import java.util.List;
  *
  * @param place where
  * @param workload what clients do
- * @param faults {@code family:variant}
+ * @param faults {@code family:variant}, or the word for aimed faults
  * @param arguments the whole command line from {@code test} on, but where runs are kept
  */
 record PlannedRun(String place, String workload, List<String> faults, List<String> arguments) {
     private static final List<String> PACE =
             List.of("--optional-faults", "--fault-interval", "2s", "--time-limit", "20s");
+
+    /** Time for each aim. */
+    private static final List<String> ONE_ROUND = List.of("--time-limit", "35s");
 
     /** In one of so many runs nodes check themselves. Not in all, because nobody runs them like that. */
     private static final int SELF_CHECKED = 3;
@@ -37,7 +41,7 @@ record PlannedRun(String place, String workload, List<String> faults, List<Strin
         List<String> arguments = new ArrayList<>(List.of("test"));
         arguments.addAll(place.options());
         arguments.addAll(List.of("--workload", workload, "--faults", String.join(",", faults)));
-        arguments.addAll(PACE);
+        arguments.addAll(faults.contains(Aiming.WORD) ? ONE_ROUND : PACE);
         if (seed % SELF_CHECKED == 0) {
             arguments.addAll(place.selfChecks());
         }

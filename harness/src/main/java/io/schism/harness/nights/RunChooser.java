@@ -1,5 +1,7 @@
 package io.schism.harness.nights;
 
+import io.schism.nemesis.run.Aim;
+import io.schism.nemesis.run.Aiming;
 import io.schism.results.Amounts;
 import io.schism.results.night.NightRun;
 import java.util.ArrayList;
@@ -22,6 +24,9 @@ final class RunChooser {
     private static final int FAULTS = 3;
 
     private static final int DRAWS = 50;
+
+    /** One of so many runs aims its faults, where all of them are allowed and can be had. */
+    private static final int AIMED = 4;
 
     /**
      * What each place begins with, with every general workload: the leader is lost again and again; all nodes are lost at once; one node after another
@@ -75,6 +80,9 @@ final class RunChooser {
             if (!drawn.isEmpty()) {
                 return chosen(place, general.get(before % general.size()), drawn, random);
             }
+        }
+        if (before % AIMED == AIMED - 1 && !general.isEmpty() && place.faults().containsAll(Aim.faults())) {
+            return chosen(place, general.get(before / AIMED % general.size()), List.of(Aiming.WORD), random);
         }
         String workload = "";
         List<String> faults = List.of();

@@ -2,6 +2,7 @@ package io.schism.harness.nights;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.nemesis.run.Aim;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -124,5 +125,24 @@ class RunChooserTest {
                 .contains("verify=on", "catch-up-entries=1000000");
         assertThat(PlannedRun.of(etcd, "store", FAULTS, 4).arguments()).doesNotContain("verify=on");
         assertThat(PlannedRun.of(unchecked, "store", FAULTS, 3).arguments()).doesNotContain("verify=on");
+    }
+
+    @Test
+    void aimsInEveryFourthRunUnlessAFaultOfThemIsNotAllowed() {
+        List<String> all = List.copyOf(Aim.faults());
+        RunChooser chooser = new RunChooser(
+                List.of(
+                        new Place("all", List.of(), WORKLOADS, all, 1),
+                        new Place("fewer", List.of(), WORKLOADS, all.subList(1, all.size()), 1)),
+                7);
+
+        assertThat(IntStream.range(0, 24)
+                        .mapToObj(i -> chooser.next())
+                        .filter(run -> run.arguments().contains("aimed")))
+                .hasSize(3)
+                .allSatisfy(run -> {
+                    assertThat(run.place() + " " + run.workload()).isEqualTo("all store");
+                    assertThat(run.arguments()).doesNotContain("--fault-interval");
+                });
     }
 }
