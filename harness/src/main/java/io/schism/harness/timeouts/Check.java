@@ -63,13 +63,22 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         if (!simulated.works()) {
             wrong.add("In the simulation, elections do not end: the election time-out is too near to the round trip.");
         }
-        if (measured.broke()) {
-            wrong.add("The cluster broke its promise: " + measured.consistency().reason() + ".");
-        }
+
         pauseProblem(measured, simulated).ifPresent(wrong::add);
         longestOutage
                 .flatMap(limit -> outageProblem(measured, simulated, limit))
                 .ifPresent(wrong::add);
+        return judged(measured, wrong);
+    }
+
+    /** Invalid if the cluster broke its promise or a demand was not met; valid only if enough was measured. */
+    static Judgement judged(Measurement measured, List<String> unmet) {
+        List<String> wrong = new ArrayList<>(unmet);
+        if (measured.broke()) {
+            wrong.add(
+                    0,
+                    "The cluster broke its promise: " + measured.consistency().reason() + ".");
+        }
         if (!wrong.isEmpty()) {
             return new Judgement(Verdict.INVALID, wrong);
         }
@@ -113,15 +122,23 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
     }
 
     private Optional<String> outageProblem(Measurement measured, Forecast simulated, Duration limit) {
-        if (!measured.isEmpty() && measured.outages().percentile(90).compareTo(limit) > 0) {
-            return Optional.of("One lost leader in ten stops writes for "
-                    + Timeouts.words(measured.outages().percentile(90)) + " or more, and " + Timeouts.words(limit)
-                    + " are allowed.");
+        Optional<String> seen = longOutage(measured, limit);
+        if (seen.isPresent()) {
+            return seen;
         }
         if ((conditions.lossIsSimulated() || conditions.diskIsSimulated())
                 && simulated.ninetieth().compareTo(limit) > 0) {
             return Optional.of("With the loss and the disk that you gave, one lost leader in ten stops writes for "
                     + Timeouts.words(simulated.ninetieth()) + " or more (simulated), and " + Timeouts.words(limit)
+                    + " are allowed.");
+        }
+        return Optional.empty();
+    }
+
+    static Optional<String> longOutage(Measurement measured, Duration limit) {
+        if (!measured.isEmpty() && measured.outages().percentile(90).compareTo(limit) > 0) {
+            return Optional.of("One lost leader in ten stops writes for "
+                    + Timeouts.words(measured.outages().percentile(90)) + " or more, and " + Timeouts.words(limit)
                     + " are allowed.");
         }
         return Optional.empty();

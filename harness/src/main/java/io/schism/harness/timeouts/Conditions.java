@@ -29,7 +29,7 @@ import java.util.TreeMap;
 /**
  * What a cluster has to live with.
  *
- * @param system {@code etcd} or {@code raft}
+ * @param system {@code etcd}, {@code raft}, or one of the user's own
  * @param nodes how many nodes
  * @param roundTrip between two nodes
  * @param jitter how much longer a round trip takes on average
@@ -66,8 +66,9 @@ public record Conditions(
     private static final Duration LOOPBACK = Duration.ofNanos(150_000);
 
     public Conditions {
-        if (!system.equals("etcd") && !system.equals("raft")) {
-            throw new IllegalArgumentException("--system (" + system + ") must be etcd or raft");
+        if (!system.equals("etcd") && !system.equals("raft") && !own(system)) {
+            throw new IllegalArgumentException(
+                    "--system (" + system + ") must be etcd or raft, or one that --with brings");
         }
         if (nodes < 3 || nodes > 9) {
             throw new IllegalArgumentException("--nodes (" + nodes + ") must be 3 to 9");
@@ -80,7 +81,7 @@ public record Conditions(
         }
         settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // in order, so that equal plans read the same
         for (String searched : List.of("heartbeat", "election-timeout", "pre-vote")) {
-            if (settings.containsKey(searched)) {
+            if (!own(system) && settings.containsKey(searched)) {
                 throw new IllegalArgumentException("--set " + searched + " does not go here: tune sets it itself");
             }
         }
@@ -113,6 +114,22 @@ public record Conditions(
         } finally {
             DirectoryTree.remove(folder);
         }
+    }
+
+    /** Whether the system is the user's own. No simulator knows it, and its time-outs are among its settings. */
+    public boolean own() {
+        return own(system);
+    }
+
+    private static boolean own(String system) {
+        return Systems.added().stream().anyMatch(type -> type.name().equals(system));
+    }
+
+    /** The same with one more setting. */
+    public Conditions with(String name, String value) {
+        Map<String, String> more = new HashMap<>(settings);
+        more.put(name, value);
+        return new Conditions(system, nodes, roundTrip, jitter, loss, diskDelay, more, program, machines);
     }
 
     /** Where the nodes run: {@code this machine}, or {@code a, b, c}. */
@@ -168,8 +185,11 @@ public record Conditions(
         return Systems.named(system).create(SystemOptions.local(all, program));
     }
 
-    /** The same with these time-outs and pre-vote. */
+    /** The same with these time-outs and pre-vote; a system of the user's keeps its own. */
     TestedSystem create(Timeouts timeouts) {
+        if (own()) {
+            return create(Map.of());
+        }
         return create(Map.of(
                 "heartbeat", timeouts.heartbeat().toMillis() + "ms",
                 "election-timeout", timeouts.election().toMillis() + "ms",

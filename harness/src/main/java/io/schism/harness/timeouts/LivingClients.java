@@ -128,7 +128,7 @@ public final class LivingClients implements AutoCloseable {
 
     /** Whether the lease of each client has ended; those that had none are left out. */
     private List<Boolean> trouble(Trouble trouble, Way way, Duration session, Duration pause) {
-        Node leader = cluster.leader(cluster.whole());
+        Node leader = cluster.whole().node();
         over = Long.MAX_VALUE;
         long start = System.nanoTime();
         // By then, each client is somewhere between two keep-alives.

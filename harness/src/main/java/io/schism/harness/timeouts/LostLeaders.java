@@ -5,7 +5,6 @@ import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.timeouts.Measurement.Event;
 import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Node;
-import io.schism.workloads.client.Replica.Standing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,25 +40,29 @@ public final class LostLeaders implements AutoCloseable {
      *
      * @param pause how long leaders stand still without being lost; zero for no pauses
      * @param most how many leaders to lose at most
-     * @param budget after this time no other leader is lost
+     * @param budget after this time no other leader is lost; the first one always is
      * @param progress told how many were lost
      */
     public Measurement measure(Way way, Duration pause, int most, Duration budget, IntConsumer progress) {
         long end = System.nanoTime() + budget.toNanos();
         Optional<String> problem = Optional.empty();
         try {
-            Standing before = cluster.whole();
+            RealCluster.Leader before = cluster.whole();
+            if (!pause.isZero() && before.term() == 0) {
+                throw new EnvironmentException(
+                        "no log names a term, so elections cannot be seen; write roles(), or leave --pause out");
+            }
             TrialLog.begin(directory, cluster.now());
-            for (int i = 0; i < most && System.nanoTime() < end; i++) {
+            for (int i = 0; i < most && (System.nanoTime() < end || i == 0); i++) {
                 if (!pause.isZero()) {
                     long from = cluster.now();
                     cluster.anyMoment();
-                    cluster.pause(cluster.leader(before), pause);
-                    Standing after = cluster.whole();
-                    TrialLog.add(directory, new Event(from, cluster.now(), false, after.term() > before.term()));
+                    cluster.pause(before.node(), pause);
+                    RealCluster.Leader after = cluster.whole();
+                    TrialLog.add(directory, new Event(from, cluster.now(), false, !after.equals(before)));
                     before = after;
                 }
-                TrialLog.add(directory, lose(cluster.leader(before), way));
+                TrialLog.add(directory, lose(before.node(), way));
                 before = cluster.whole();
                 progress.accept(i + 1);
             }

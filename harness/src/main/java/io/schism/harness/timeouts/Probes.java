@@ -3,13 +3,10 @@ package io.schism.harness.timeouts;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.run.engine.Recorder;
-import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.target.Node;
-import io.schism.workloads.client.KeyValue;
-import io.schism.workloads.client.Numbers;
+import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Outcome;
-import io.schism.workloads.client.Session;
 import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /**
  * Writes through every node at fixed times, whether earlier writes were answered or not (open loop): a client that waits for a lost leader would
@@ -50,11 +47,12 @@ final class Probes implements AutoCloseable {
     /**
      * Begins to write.
      *
+     * @param clients opens a client of the workload {@code register} at a node
      * @param deadline of each write
      * @param gap time between two writes to the cluster; longer when that takes too many threads
      * @param history where all is recorded; closed after the probes
      */
-    Probes(TestedSystem system, Environment environment, Duration deadline, Duration gap, Recorder history) {
+    Probes(Function<Node, Client> clients, Environment environment, Duration deadline, Duration gap, Recorder history) {
         this.history = history;
         int nodes = environment.nodes().size();
         long between = gap.toNanos() * nodes;
@@ -67,18 +65,17 @@ final class Probes implements AutoCloseable {
             for (Node node : environment.nodes()) {
                 AtomicLong last = lastSent.computeIfAbsent(node, each -> new AtomicLong(Long.MIN_VALUE));
                 long first = start + period * line++ / ((long) turns * nodes);
-                threads.add(client(system, environment, node, deadline, store -> write(store, last, first, period)));
+                threads.add(client(clients, node, client -> write(client, last, first, period)));
             }
         }
-        environment.nodes().forEach(node -> threads.add(client(system, environment, node, deadline, this::read)));
+        environment.nodes().forEach(node -> threads.add(client(clients, node, this::read)));
         threads.forEach(Thread::start);
     }
 
-    private Thread client(
-            TestedSystem system, Environment environment, Node node, Duration deadline, Consumer<KeyValue> work) {
+    private Thread client(Function<Node, Client> clients, Node node, Consumer<Client> work) {
         return DaemonThread.of("probe of " + node, () -> {
-            try (Session session = system.session(environment.clientAddress(node), deadline)) {
-                work.accept(session.need(KeyValue.class));
+            try (Client client = clients.apply(node)) {
+                work.accept(client);
             } catch (IllegalStateException late) {
                 if (!over) {
                     throw late; // else the history was closed while this call hung
@@ -87,7 +84,7 @@ final class Probes implements AutoCloseable {
         });
     }
 
-    private void write(KeyValue store, AtomicLong last, long first, long period) {
+    private void write(Client client, AtomicLong last, long first, long period) {
         int process = processes.getAndIncrement();
         long next = first;
         while (!over) {
@@ -98,48 +95,45 @@ final class Probes implements AutoCloseable {
             }
             long value = written.incrementAndGet();
             long key = value % KEYS;
-            history.record(process, Operation.Type.INVOKE, "write", key, value, null);
+            Operation invocation = history.record(process, Operation.Type.INVOKE, "write", key, value, null);
             long sent = System.nanoTime();
-            try {
-                var unused = store.put(name(key), Long.toString(value));
+            Outcome outcome = invoke(client, invocation);
+            if (outcome.type() == Operation.Type.OK) {
                 long answered = System.nanoTime();
                 last.accumulateAndGet(sent, Math::max);
                 if (sent >= from.get()) {
                     served.accumulateAndGet(answered, Math::min);
                 }
                 newest = key;
-                history.record(process, Operation.Type.OK, "write", key, value, null);
-            } catch (StoreException silent) {
-                // The node is lost or knows no leader: that is what is measured.
-                process = failed(process, "write", key, value, Outcome.of(silent, false));
             }
+            process = completed(process, invocation, outcome);
             // On a machine that is too busy a turn is left out instead of made up for.
             next += period * Math.max(1, 1 + (System.nanoTime() - next - 1) / period);
         }
     }
 
-    private void read(KeyValue store) {
+    private void read(Client client) {
         int process = processes.getAndIncrement();
         while (!over) {
-            long key = newest;
-            history.record(process, Operation.Type.INVOKE, "read", key, null, null);
-            try {
-                Object found = Numbers.orNull(store.get(name(key)));
-                history.record(process, Operation.Type.OK, "read", key, found, null);
-            } catch (StoreException silent) {
-                process = failed(process, "read", key, null, Outcome.of(silent, true));
-            }
+            Operation invocation = history.record(process, Operation.Type.INVOKE, "read", newest, null, null);
+            process = completed(process, invocation, invoke(client, invocation));
             LockSupport.parkNanos(BETWEEN_READS);
         }
     }
 
-    private static String name(long key) {
-        return "probe/" + key;
+    private static Outcome invoke(Client client, Operation invocation) {
+        try {
+            return client.invoke(invocation);
+        } catch (StoreException silent) {
+            // The node is lost or knows no leader: that is what is measured.
+            return Outcome.of(silent, client.readOnly(invocation));
+        }
     }
 
     /** Records it; returns the number of the process that goes on, which is another when the outcome is unknown. */
-    private int failed(int process, String f, long key, @Nullable Object value, Outcome outcome) {
-        history.record(process, outcome.type(), f, key, value, outcome.error());
+    private int completed(int process, Operation invocation, Outcome outcome) {
+        Object value = outcome.type() == Operation.Type.OK ? outcome.value() : invocation.value();
+        history.record(process, outcome.type(), invocation.f(), invocation.key(), value, outcome.error());
         return outcome.type() == Operation.Type.INFO ? processes.getAndIncrement() : process;
     }
 
@@ -155,9 +149,11 @@ final class Probes implements AutoCloseable {
         return served.get();
     }
 
-    /** Whether a write through every node that was sent after this time has succeeded. */
-    boolean throughAll(long since) {
-        return lastSent.values().stream().allMatch(last -> last.get() - since > 0 && last.get() != Long.MIN_VALUE);
+    /** Through how many nodes a write has succeeded that was sent after this time. */
+    long through(long since) {
+        return lastSent.values().stream()
+                .filter(last -> last.get() - since > 0 && last.get() != Long.MIN_VALUE)
+                .count();
     }
 
     @Override

@@ -10,8 +10,10 @@ import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.system.NodePoll;
+import io.schism.harness.system.PinnedStores;
 import io.schism.harness.system.Readiness;
 import io.schism.harness.system.TestedSystem;
+import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.DiskControl;
@@ -19,9 +21,12 @@ import io.schism.nemesis.target.DiskImpairment;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
 import io.schism.nemesis.target.Node;
+import io.schism.workloads.Workload;
+import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Replica;
 import io.schism.workloads.client.Replica.Standing;
 import io.schism.workloads.client.Session;
+import io.schism.workloads.client.Stores;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Function;
 
 /**
  * A real cluster under the conditions that were asked for, with writes through every node all the time. It can lose its leader again
@@ -45,6 +51,9 @@ final class RealCluster implements AutoCloseable {
     private static final Duration READY = Duration.ofMinutes(2);
     private static final Duration ANSWER = Duration.ofSeconds(1);
     private static final long BETWEEN_LOOKS_MS = 5;
+
+    /** The user's code may open a connection for each look. */
+    private static final long BETWEEN_OWN_LOOKS_MS = 100;
 
     private final TestedSystem system;
     private final Environment environment;
@@ -60,6 +69,10 @@ final class RealCluster implements AutoCloseable {
     private final Recorder history;
     private final Probes probes;
     private final RoleWatch roles;
+    private final boolean own;
+
+    /** Who leads, and in which term; the term is 0 where the system does not tell. */
+    record Leader(Node node, long term) {}
 
     /**
      * Starts the cluster and waits until it serves.
@@ -78,6 +91,7 @@ final class RealCluster implements AutoCloseable {
         // any.
         cycle = conditions.system().equals("raft") ? timeouts.election() : timeouts.heartbeat();
         deadline = ANSWER.plus(roundTrip.multipliedBy(4));
+        own = conditions.own();
         system = conditions.create(timeouts);
         Conditions here = conditions.here();
         environment = environment(here, system, directory);
@@ -86,6 +100,10 @@ final class RealCluster implements AutoCloseable {
             system.prepare(directory);
             environment.start(system);
             Readiness.await(environment, system, READY);
+            if (!system.knowsLeader()) {
+                throw new EnvironmentException(
+                        "tune must know who leads; write roles() or leader() for " + system.name());
+            }
             LinkImpairment delay = conditions.delay();
             if (!roundTrip.isZero() && conditions.machines().isEmpty()) {
                 environment.network().impose(delay, links(environment.nodes()));
@@ -99,18 +117,14 @@ final class RealCluster implements AutoCloseable {
             loss = here.loss() == 0
                     ? Optional.empty()
                     : Optional.of(PacketLoss.start(environment.sites(), here.loss()));
-            environment
-                    .nodes()
-                    .forEach(node -> sessions.put(node, system.session(environment.clientAddress(node), deadline)));
+            if (!own) {
+                environment.nodes().forEach(node -> sessions.put(node, connect(node)));
+            }
             long gap =
                     Math.max(4_000_000, Math.min(25_000_000, timeouts.election().toNanos() / 40));
             history = Recorder.open(directory.resolve(HISTORY), this::now);
-            probes = new Probes(
-                    system,
-                    environment,
-                    Duration.ofMillis(250).plus(roundTrip.multipliedBy(4)),
-                    Duration.ofNanos(gap),
-                    history);
+            Duration brief = Duration.ofMillis(250).plus(roundTrip.multipliedBy(4));
+            probes = new Probes(clients(conditions, brief), environment, brief, Duration.ofNanos(gap), history);
             roles = RoleWatch.start(system, environment, this::now, directory.resolve("roles.jsonl"));
         } catch (IOException | RuntimeException e) {
             boolean interrupted = Thread.interrupted(); // close() waits, which an interrupted thread cannot
@@ -125,11 +139,19 @@ final class RealCluster implements AutoCloseable {
         }
     }
 
+    private Function<Node, Client> clients(Conditions conditions, Duration callDeadline) {
+        Workload registers = Systems.named(conditions.system()).workload("register");
+        Stores stores = own
+                ? system.stores(environment, callDeadline)
+                : new PinnedStores<>(nodes(), node -> system.session(environment.clientAddress(node), callDeadline));
+        return node -> registers.open(stores, nodes().indexOf(node));
+    }
+
     private static Environment environment(Conditions here, TestedSystem system, Path directory) {
         if (here.machines().isPresent()) {
             return Environments.machines(here.machines().get().hosts(), here.nodes(), system, directory, line -> {});
         }
-        LocalLayout layout = LocalLayout.of(here.nodes(), directory);
+        LocalLayout layout = LocalLayout.of(here.nodes(), directory).withPeerPorts(system.peerPorts());
         return here.diskDelay().isZero()
                 ? LocalEnvironment.create(layout)
                 : LocalEnvironment.create(
@@ -212,26 +234,38 @@ final class RealCluster implements AutoCloseable {
         };
     }
 
-    /** Waits until all is whole for some time; what the leader says then. */
-    Standing whole() {
+    /** Waits until all is whole for some time; who leads then. */
+    Leader whole() {
         long limit = System.nanoTime() + patience.toNanos();
         long since = System.nanoTime();
-        long term = -1;
+        Optional<Leader> before = Optional.empty();
+        // Followers of other systems may refuse writes.
+        int writable = own ? 1 : nodes().size();
         while (true) {
-            Optional<Standing> leader =
-                    agreed(NodePoll.ask(environment.nodes(), this::standing).values());
+            Optional<Leader> leader = own
+                    ? named()
+                    : agreed(NodePoll.ask(environment.nodes(), this::standing).values());
             long now = System.nanoTime();
-            if (leader.isEmpty() || leader.get().term() != term) {
+            if (leader.isEmpty() || !leader.equals(before)) {
                 since = now;
-                term = leader.map(Standing::term).orElse(-1L);
-            } else if (now - since > quiet.toNanos() && probes.throughAll(since)) {
+                before = leader;
+            } else if (now - since > quiet.toNanos() && probes.through(since) >= writable) {
                 return leader.get();
             }
             if (now > limit) {
                 throw new EnvironmentException("the cluster did not recover within " + patience.toSeconds() + " s");
             }
-            sleep(Duration.ofMillis(BETWEEN_LOOKS_MS));
+            sleep(Duration.ofMillis(own ? BETWEEN_OWN_LOOKS_MS : BETWEEN_LOOKS_MS));
         }
+    }
+
+    /** The leader of a system of the user's, if all nodes are ready. The term is the highest in any log. */
+    private Optional<Leader> named() {
+        if (!nodes().stream().allMatch(node -> system.healthy(environment, node, deadline))) {
+            return Optional.empty();
+        }
+
+        return system.leader(environment, deadline).map(node -> new Leader(node, roles.highestTerm()));
     }
 
     private Optional<Standing> standing(Node node) {
@@ -242,7 +276,7 @@ final class RealCluster implements AutoCloseable {
     }
 
     /** The leader whom all nodes name in one term. */
-    private Optional<Standing> agreed(Collection<Standing> answers) {
+    private Optional<Leader> agreed(Collection<Standing> answers) {
         List<Standing> leading = answers.stream().filter(Standing::leads).toList();
         if (answers.size() < environment.nodes().size() || leading.size() != 1) {
             return Optional.empty();
@@ -250,14 +284,7 @@ final class RealCluster implements AutoCloseable {
         Standing leader = leading.get(0);
         boolean all = answers.stream()
                 .allMatch(each -> each.term() == leader.term() && each.leader().equals(Optional.of(leader.node())));
-        return all ? Optional.of(leader) : Optional.empty();
-    }
-
-    Node leader(Standing standing) {
-        return environment.nodes().stream()
-                .filter(node -> node.name().equals(standing.node()))
-                .findFirst()
-                .orElseThrow(() -> new EnvironmentException("nobody knows the leader " + standing.node()));
+        return all ? Optional.of(new Leader(new Node(leader.node()), leader.term())) : Optional.empty();
     }
 
     private static List<Link> links(List<Node> nodes) {

@@ -100,6 +100,23 @@ class OwnSystemTest {
                 .contains("--set read is not a setting");
     }
 
+    /** {@code .ci/outside} tunes a system that has elections. */
+    @Test
+    void tuneRefusesASettingThatTheSystemDoesNotHave() throws IOException {
+        assertThat(OwnJvm.output(
+                        Map.of(),
+                        "--with",
+                        classes.toString(),
+                        "tune",
+                        "--system",
+                        "my-store",
+                        "--try",
+                        "ms=1,2",
+                        "--runs",
+                        runs.toString()))
+                .contains("--try ms is not a setting");
+    }
+
     private String verdict(Map<String, String> environment, String... options) throws Exception {
         Path told = runs.resolve("told");
         Process run = OwnJvm.start(

@@ -8,6 +8,7 @@ import io.schism.harness.commands.simulate.SimulateCommand;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.timeouts.Check;
+import io.schism.harness.timeouts.Comparison;
 import io.schism.harness.timeouts.Conditions;
 import io.schism.harness.timeouts.LoggedPauses;
 import io.schism.harness.timeouts.Recommendation;
@@ -63,7 +64,10 @@ public final class TuneCommand extends Subcommand {
     /** The defaults of etcd. */
     private static final Timeouts USUAL = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
 
-    @Option(names = "--system", paramLabel = "NAME", description = "etcd (default) or raft (Apache Ratis).")
+    @Option(
+            names = "--system",
+            paramLabel = "NAME",
+            description = "etcd (default), raft (Apache Ratis), or your own (see --try).")
     private String system = "etcd";
 
     @Option(
@@ -127,7 +131,7 @@ public final class TuneCommand extends Subcommand {
             paramLabel = "TIME",
             description =
                     "The longest pause of a leader that must not cause an election, such as a garbage collection; 500ms by"
-                            + " default, and none with --check.")
+                            + " default, and none with --check or for your own system.")
     private @Nullable Duration pause;
 
     @Option(
@@ -153,9 +157,17 @@ public final class TuneCommand extends Subcommand {
     private @Nullable String check;
 
     @Option(
+            names = "--try",
+            paramLabel = "NAME=LIST",
+            description =
+                    "For a system of --with: measure each of these values of one of its settings, such as election-ms=500,1000,2000.")
+    private @Nullable String tried;
+
+    @Option(
             names = "--max-outage",
             paramLabel = "TIME",
-            description = "With --check: the longest outage allowed for nine of ten lost leaders.")
+            description =
+                    "With --check or for your own system: the longest outage allowed for nine of ten lost leaders.")
     private @Nullable Duration longestOutage;
 
     @Option(names = "--budget", paramLabel = "TIME", description = "How long to measure; 10m by default.")
@@ -186,6 +198,24 @@ public final class TuneCommand extends Subcommand {
                 .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(FOLDER));
         Duration ridden = logs == null ? pause : logged(logs, json ? err : out);
         Way chosenWay = way == null ? conditions.usualWay() : way;
+        Duration demanded = ridden == null ? Duration.ZERO : ridden;
+        if (conditions.own()) {
+            if (check != null) {
+                throw new UsageException(
+                        "--check knows the settings of etcd and raft only; use --set or --try for " + system);
+            }
+            return new TuneComparison(
+                            new Comparison(chosenWay, demanded, Optional.ofNullable(longestOutage), seed),
+                            TuneComparison.settings(conditions, tried),
+                            budget,
+                            folder,
+                            aboutMachines(conditions))
+                    .run(json ? err : out, out, json);
+        }
+        if (tried != null) {
+            throw new UsageException(
+                    "--try is for your own system; for " + system + ", leave it out to search, or use --check");
+        }
         if (check == null) {
             if (longestOutage != null) {
                 throw new UsageException("--max-outage needs --check; without it the shortest outage is looked for");
@@ -196,7 +226,6 @@ public final class TuneCommand extends Subcommand {
             return tune(plan, folder, json ? err : out, out);
         }
         Asked asked = asked(check);
-        Duration demanded = ridden == null ? Duration.ZERO : ridden;
         if (asked.session().isPresent()) {
             if (longestOutage != null) {
                 throw new UsageException(

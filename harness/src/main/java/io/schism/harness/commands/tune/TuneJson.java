@@ -17,6 +17,12 @@ final class TuneJson {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("heartbeat", millis(measured.timeouts().heartbeat()));
         object.put("electionTimeout", millis(measured.timeouts().election()));
+        object.putAll(figures(measured));
+        return object;
+    }
+
+    static Map<String, @Nullable Object> figures(Measurement measured) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("lostLeaders", measured.lost().size());
         if (!measured.isEmpty()) {
             Spread outages = measured.outages();

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -48,6 +49,7 @@ public final class RoleWatch implements AutoCloseable {
     /** By node: how many it has installed. */
     private final Map<String, Long> snapshots = new ConcurrentSkipListMap<>();
 
+    private final AtomicLong highestTerm = new AtomicLong();
     private final CountDownLatch over = new CountDownLatch(1);
     private final Thread reader = DaemonThread.of("schism-roles", this::read);
 
@@ -66,7 +68,10 @@ public final class RoleWatch implements AutoCloseable {
                             }
                             return system.roleTaken(line);
                         },
-                        (time, taken) -> roles.append(node.name(), time, taken.role(), taken.term())));
+                        (time, taken) -> {
+                            highestTerm.accumulateAndGet(taken.term(), Math::max);
+                            roles.append(node.name(), time, taken.role(), taken.term());
+                        }));
             });
         }
     }
@@ -88,13 +93,23 @@ public final class RoleWatch implements AutoCloseable {
             boolean last = false;
             while (!last) {
                 last = over.await(BETWEEN_LOOKS_MS, TimeUnit.MILLISECONDS);
-                long now = nanos.getAsLong();
-                long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-                tails.forEach(tail -> tail.look(now, wall));
+                look();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private synchronized void look() {
+        long now = nanos.getAsLong();
+        long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
+        tails.forEach(tail -> tail.look(now, wall));
+    }
+
+    /** The highest term that a log names by now; 0 if none does. */
+    public long highestTerm() {
+        look();
+        return highestTerm.get();
     }
 
     /** Reads what is left, then closes the files. Calling it again does nothing. */

@@ -1,0 +1,134 @@
+package io.schism.harness.commands.tune;
+
+import io.schism.harness.commands.console.Columns;
+import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.Interrupts;
+import io.schism.harness.commands.console.UsageException;
+import io.schism.harness.timeouts.Comparison;
+import io.schism.harness.timeouts.Comparison.Row;
+import io.schism.harness.timeouts.Conditions;
+import io.schism.harness.timeouts.Timeouts;
+import io.schism.results.Amounts;
+import io.schism.results.store.Json;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code schism tune} for a system of the user's own: measures each setting of {@code --try}, and says which is best.
+ *
+ * @param budget for all settings together
+ * @param machine what to say about this machine, or empty
+ */
+record TuneComparison(
+        Comparison comparison, Map<String, Conditions> settings, Duration budget, Path folder, String machine) {
+    /** Reads {@code NAME=A,B,C}; without it, the system is measured as it is. Refuses what cannot be measured. */
+    static Map<String, Conditions> settings(Conditions conditions, @Nullable String tried) {
+        if (conditions.create(Map.of()).environment().isPresent()) {
+            throw new UsageException(conditions.system() + " starts its nodes itself; tune needs a ProcessCluster");
+        }
+        if (conditions.lossIsSimulated() || conditions.diskIsSimulated()) {
+            throw new UsageException(
+                    "--loss needs root and nft, and --disk-delay needs FUSE; leave out what this machine lacks");
+        }
+        if (tried == null) {
+            return Map.of(conditions.system(), conditions);
+        }
+        if (!tried.matches("[^=,]+=[^=,]+(,[^=,]+)*")) {
+            throw new UsageException("--try (" + tried + ") cannot be read; write it as election-ms=500,1000,2000");
+        }
+        String[] sides = tried.split("=", 2);
+        Map<String, Conditions> settings = new LinkedHashMap<>();
+        for (String value : sides[1].split(",")) {
+            Conditions one = conditions.with(sides[0], value);
+            try {
+                var unused = one.create(Map.of());
+            } catch (IllegalArgumentException e) {
+                throw new UsageException(String.valueOf(e.getMessage()).replaceFirst("^--set ", "--try "));
+            }
+            settings.put(sides[0] + "=" + value, one);
+        }
+        return settings;
+    }
+
+    /** Returns the exit code. */
+    int run(PrintWriter progress, PrintWriter out, boolean json) {
+        Duration each = budget.dividedBy(settings.size());
+        List<Row> rows = new ArrayList<>();
+        try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
+            for (Map.Entry<String, Conditions> setting : settings.entrySet()) {
+                Path directory = folder.resolve("setting-" + (rows.size() + 1));
+                progress.println(setting.getKey() + ": losing leaders for " + Timeouts.words(each) + "; " + directory);
+                progress.flush();
+                rows.add(comparison.measure(setting.getKey(), setting.getValue(), each, directory));
+                if (Thread.currentThread().isInterrupted()) {
+                    break;
+                }
+            }
+        }
+        out.println(json ? json(rows) : text(rows));
+        out.flush();
+        return ExitCode.of(Comparison.verdict(rows)).number();
+    }
+
+    private String text(List<Row> rows) {
+        List<String> lines = new ArrayList<>();
+        lines.add("\n" + Comparison.verdict(rows) + "  "
+                + Comparison.best(rows)
+                        .map(best -> "With " + best.setting() + ", losing the leader stops writes for about "
+                                + outage(best, 50) + ".")
+                        .orElse("No setting can be recommended.")
+                + "\n");
+        lines.add(Columns.aligned(
+                List.of("setting", "verdict", "lost leaders", "median outage", "longest", "pauses with election"),
+                rows,
+                List.of(
+                        Row::setting,
+                        row -> row.judgement().verdict().word(),
+                        row -> Integer.toString(row.measured().lost().size()),
+                        row -> outage(row, 50),
+                        row -> outage(row, 100),
+                        row -> row.measured().pauses() == 0
+                                ? "not tried"
+                                : row.measured().pausesWithElection() + " of "
+                                        + row.measured().pauses())));
+        for (Row row : rows) {
+            row.judgement().findings().forEach(finding -> lines.add(row.setting() + ": " + finding));
+            if (row.measured().needless() > 0) {
+                lines.add(row.setting() + ": " + Amounts.count(row.measured().needless(), "more election")
+                        + " came without a fault.");
+            }
+        }
+        lines.add("Outages are those that your client sees, with its own time-out. Nothing was simulated.");
+        lines.add(machine);
+        return String.join("\n", lines).stripTrailing();
+    }
+
+    private static String outage(Row row, int percent) {
+        return row.measured().isEmpty()
+                ? "-"
+                : Timeouts.words(row.measured().outages().percentile(percent));
+    }
+
+    private static String json(List<Row> rows) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        object.put("verdict", Comparison.verdict(rows).word());
+        object.put("best", Comparison.best(rows).map(Row::setting).orElse(null));
+        object.put("settings", rows.stream().map(TuneComparison::json).toList());
+        return Json.line(object);
+    }
+
+    private static Map<String, @Nullable Object> json(Row row) {
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        object.put("setting", row.setting());
+        object.put("verdict", row.judgement().verdict().word());
+        object.put("findings", row.judgement().findings());
+        object.putAll(TuneJson.figures(row.measured()));
+        return object;
+    }
+}
