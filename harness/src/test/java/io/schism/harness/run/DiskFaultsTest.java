@@ -29,13 +29,11 @@ final class DiskFaultsTest {
     private static final int MOST_RUNS = 6;
     private static final String SICK = String.join(
             "\n",
-            planned(1, "2000ms", "disk", "read-only"),
-            planned(2, "6000ms", "disk", "hung"),
-            planned(3, "9500ms", "disk", "full"),
-            // On the leader, which syncs every write. A node whose disk was sick a moment ago may still be starting,
-            // and
-            // one that syncs nothing proves nothing.
-            planned(4, "13000ms", "disk", "slow-fsync", ",'parameters':{'target':'leader'}"),
+            // Those that end a node come last: while two start again, nobody writes, and nothing is proved.
+            planned(4, "2000ms", "disk", "slow-fsync", ",'parameters':{'target':'leader'}"),
+            planned(2, "5500ms", "disk", "hung"),
+            planned(1, "9000ms", "disk", "read-only"),
+            planned(3, "15000ms", "disk", "full"),
             planned(5, "20000ms", "power", "all"));
 
     @TempDir

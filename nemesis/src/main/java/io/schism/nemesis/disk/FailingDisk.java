@@ -3,6 +3,7 @@ package io.schism.nemesis.disk;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Proof;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
@@ -21,6 +22,7 @@ import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -130,11 +132,15 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
     public Healing inject() {
         PerNode<Impaired> failing =
                 PerNode.of(nodes, node -> controls.get(Control.DISKS).impair(node, impairment));
+        // A node that was dead and has just started has not used its disk yet. That takes nothing from what was proved.
+        AtomicReference<Proof> best = new AtomicReference<>();
         return Healing.of(
-                () -> Readings.ofRunning(
-                        nodes,
-                        controls.processes(),
-                        node -> read(node, failing.on(node).affected())),
+                () -> best.accumulateAndGet(
+                        Readings.ofRunning(
+                                nodes,
+                                controls.processes(),
+                                node -> read(node, failing.on(node).affected())),
+                        (before, now) -> before != null && before.happened() && !now.happened() ? before : now),
                 () -> {
                     failing.close();
                     nodes.forEach(controls.processes()::restore);

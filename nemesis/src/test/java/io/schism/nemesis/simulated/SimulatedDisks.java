@@ -19,6 +19,7 @@ public final class SimulatedDisks implements DiskControl {
     private final SimulatedProcesses processes;
     private final List<Object> impairments = new CopyOnWriteArrayList<>();
     private final Set<Node> damaged = ConcurrentHashMap.newKeySet();
+    private final Set<Node> unused = ConcurrentHashMap.newKeySet();
     private volatile int mostDamaged;
 
     SimulatedDisks(SimulatedProcesses processes) {
@@ -49,7 +50,7 @@ public final class SimulatedDisks implements DiskControl {
         Impaired impaired = new Impaired() {
             @Override
             public long affected() {
-                return looks.incrementAndGet();
+                return unused.contains(node) ? 0 : looks.incrementAndGet();
             }
 
             @Override
@@ -73,6 +74,11 @@ public final class SimulatedDisks implements DiskControl {
     public long loseUnsynced(Node node) {
         mustBeDead(node);
         return 4096;
+    }
+
+    /** From now on this node does not use its disk. */
+    public void leaveUnused(Node node) {
+        unused.add(node);
     }
 
     void forget(Node node) {
