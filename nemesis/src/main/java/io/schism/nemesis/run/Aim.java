@@ -13,12 +13,11 @@ import java.util.stream.Stream;
  * time-out of a second; {@link Aiming} holds the faults longer when they were not enough.
  */
 public enum Aim {
-    /** Its log stands still, as in an idle cluster. Then it hears nothing, so old answers wait for it. Then nobody hears it, and another is elected. */
+    /** It hears nothing first, so old answers wait for it. Then nobody hears it, and the others elect another. */
     CUT_LEADER(
             "reads at a deposed leader",
-            new Step(0, 400, "disk", "slow-fsync", Map.of("target", "all", "delay", "700ms")).optional(),
-            new Step(250, 3100, "partition", "deaf-leader", Map.of()).optional(),
-            new Step(350, 3000, "partition", "leader", Map.of())),
+            new Step(0, 3000, "partition", "deaf-leader", Map.of()).optional(),
+            new Step(400, 2600, "partition", "leader", Map.of())),
 
     /** It wakes up with requests and timers from a term that is over. */
     PAUSED_LEADER("leaders deposed without knowing it", new Step(0, 2600, "pause", "leader", Map.of())),
@@ -33,10 +32,11 @@ public enum Aim {
     /** It is still asked, and has much to catch up with afterwards. */
     NODE_LEFT_BEHIND("reads at a node that lacked newer writes", new Step(0, 2500, "partition", "one", Map.of())),
 
-    /** Its timers go on while its log stands still. */
+    /** Its timers go on while its log stands still, as in an idle cluster. Meanwhile it is deposed. */
     STALLED_LEADER(
             "disks that failed or were slow",
-            new Step(0, 3500, "disk", "slow-fsync", Map.of("target", "leader", "delay", "3500ms"))),
+            new Step(0, 3500, "disk", "slow-fsync", Map.of("target", "leader", "delay", "3500ms")),
+            new Step(400, 2400, "partition", "leader", Map.of()).optional()),
 
     /** Syncs are slow, so whatever is acknowledged before its sync is lost. After the first slow one, all nodes wait with the same writes. */
     POWER_FAILURE(

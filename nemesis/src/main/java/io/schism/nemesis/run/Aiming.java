@@ -86,9 +86,12 @@ public final class Aiming {
 
     /** Until when to wait for the cluster to recover: as long as {@code wished}, but the stop of all nodes must still fit into the run. */
     Duration waitsUntil(Duration wished) {
-        return round.size() == 1 && round.element().stopsAll()
-                ? Collections.min(List.of(wished, end.minus(LAST_AIM)))
-                : wished;
+        return Collections.min(List.of(wished, limit()));
+    }
+
+    /** When an aim must be over. The stop of all nodes keeps its room, even if a busy machine has slowed the others down. */
+    private Duration limit() {
+        return end.compareTo(ROUND) > 0 && round.stream().anyMatch(Aim::stopsAll) ? end.minus(LAST_AIM) : end;
     }
 
     /**
@@ -103,7 +106,7 @@ public final class Aiming {
         }
         while (!round.isEmpty()) {
             Plan plan = plan(round.remove(), clock.get());
-            if (plan.end().compareTo(end) <= 0) {
+            if (plan.end().compareTo(limit()) <= 0) {
                 faults += plan.faults().size();
                 return plan;
             }

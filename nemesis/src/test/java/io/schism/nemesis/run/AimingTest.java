@@ -31,7 +31,7 @@ class AimingTest {
         catalog.check(new Plan(round), cluster.allControls());
         assertThat(round)
                 .extracting(PlannedFault::label)
-                .containsOnlyOnce("partition:leader", "pause:leader", "kill:leader", "partition:one")
+                .containsOnlyOnce("partition:deaf-leader", "pause:leader", "kill:leader", "partition:one")
                 .doesNotContain("kill:all")
                 .endsWith("power:all");
     }
@@ -47,11 +47,19 @@ class AimingTest {
     @Test
     void aNodeThatStartsSlowlyCostsNoAim() {
         Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
-        assertThat(aiming.waitsUntil(RUN)).isEqualTo(RUN);
 
         assertThat(round(aiming, 5)).extracting(PlannedFault::label).endsWith("kill:leader");
         Duration latest = aiming.waitsUntil(RUN).plusSeconds(1);
         assertThat(aiming.next(() -> latest, Set::of).faults())
+                .extracting(PlannedFault::label)
+                .endsWith("power:all");
+    }
+
+    @Test
+    void theLastSecondsBelongToTheStopOfAllNodes() {
+        assertThat(new Aiming(catalog, cluster.allControls(), RUN, 1)
+                        .next(() -> RUN.minusSeconds(6), Set::of)
+                        .faults())
                 .extracting(PlannedFault::label)
                 .endsWith("power:all");
     }
