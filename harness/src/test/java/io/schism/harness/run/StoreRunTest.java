@@ -52,7 +52,7 @@ class StoreRunTest {
     @Test
     void convictsRaftWithItsOwnDefaultReads() {
         convicts(store("raft")
-                .settings(Map.of("read", "default"))
+                .settings(Map.of("read", "default", "election-timeout", "2s"))
                 .plan(Path.of("ledger:deaf-then-cut-leader"))
                 .timeLimit(Duration.ofSeconds(23)));
     }

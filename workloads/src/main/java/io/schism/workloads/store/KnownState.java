@@ -31,6 +31,12 @@ final class KnownState {
     long compacted;
     /** By node: the position that is waited for ahead of all others. */
     final long[] ahead;
+
+    /** By node: when one of the threads that only read has last asked it. */
+    final long[] askedAt;
+
+    /** By node: the position that was known then. */
+    final long[] askedFor;
     /** By node: the shared keys that were written on another one and are to be read there, a bit each. */
     final int[] unread;
 
@@ -109,6 +115,8 @@ final class KnownState {
         newest = new Entry[KEYS];
         from = new long[nodes];
         ahead = new long[nodes];
+        askedAt = new long[nodes];
+        askedFor = new long[nodes];
         unread = new int[nodes];
         seats = new Seat[threads];
         herds = new Herd[nodes];
@@ -124,6 +132,8 @@ final class KnownState {
         from = other.from.clone();
         compacted = other.compacted;
         ahead = other.ahead.clone();
+        askedAt = other.askedAt.clone();
+        askedFor = other.askedFor.clone();
         unread = other.unread.clone();
         seats = other.seats.clone();
         herds = other.herds.clone();

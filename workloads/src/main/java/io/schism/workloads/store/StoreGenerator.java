@@ -40,7 +40,7 @@ final class StoreGenerator implements Generator {
     /** When a lease was granted that is to be revoked now. */
     private static final long TO_REVOKE = -2 * LEASE_LIFE;
 
-    /** So many threads of a node take turns to read, one every {@link #PAUSE}. Each has an answer or a time-out behind it when its turn comes. */
+    /** So many threads of a node take turns to read, at most one every {@link #PAUSE}. With the usual time-out, one is always free. */
     private static final int ASKERS = 12;
 
     private static final int FIRST_ASKER = 4;
@@ -105,11 +105,25 @@ final class StoreGenerator implements Generator {
         int some = context.someFreeThread();
         for (int i = 0; some >= 0 && i < context.threads(); i++) {
             int thread = context.firstThread() + (some - context.firstThread() + i) % context.threads();
-            if (context.isFree(thread) && known.seats[thread].rest() <= context.time()) {
+            if (context.isFree(thread) && due(thread, context.time())) {
                 return emit(context, thread);
             }
         }
         return new Pending(this);
+    }
+
+    /** A node is asked again only when the store has moved on. So a cluster that is too busy gets no more to do. */
+    private boolean due(int thread, long time) {
+        if (role(thread) != Role.ASKS) {
+            return known.seats[thread].rest() <= time;
+        }
+        return known.askedAt[thread % nodes] + PAUSE <= time && known.askedFor[thread % nodes] < known.position;
+    }
+
+    private static Get ask(KnownState after, int node, long time) {
+        after.askedAt[node] = time;
+        after.askedFor[node] = after.position;
+        return new Get(KnownState.key(0));
     }
 
     private Next emit(Context context, int thread) {
@@ -124,18 +138,17 @@ final class StoreGenerator implements Generator {
                     case CHANGES_LEASES -> changeLease(after, thread, context.time(), random);
                     case KEEPS_LEASES -> keepLeases(after, thread % nodes);
                     case LOCKS -> lockWork(after, thread, context.time(), random);
-                    case ASKS -> new Get(KnownState.key(0));
+                    case ASKS -> ask(after, thread % nodes, context.time());
                     case USES -> use(after, thread % nodes, random);
                 };
-        after.seats[thread] = after.seats[thread].asking(request, context.time() + rest(role, thread, context.time()));
+        after.seats[thread] = after.seats[thread].asking(request, context.time() + rest(role));
         return new Emit(
                 context.invocation(thread, Task.of(request.f(), request.json())),
                 new StoreGenerator(nodes, leases, extras, sizes, after));
     }
 
-    private long rest(Role role, int thread, long now) {
+    private long rest(Role role) {
         return switch (role) {
-            case ASKS -> ASKERS * PAUSE - Math.floorMod(now - thread / nodes * PAUSE, ASKERS * PAUSE);
             case CHANGES_LEASES -> PAUSE;
             case KEEPS_LEASES -> Math.min(PAUSE, TimeUnit.SECONDS.toNanos(sizes.leaseSeconds()) / 3 / herd());
             case LOOKS_BACK -> 3 * PAUSE;

@@ -73,20 +73,20 @@ class StoreGeneratorTest {
 
     @Test
     void aNodeIsStillAskedWhileItsWritersWait() {
-        Context context = Context.of(16, 1).invoked(0).invoked(1).invoked(2).invoked(3);
-        Generator generator = new StoreGenerator(16, 1, false, Set.of(), Sizes.of(1));
-        List<Integer> reads = new ArrayList<>();
-        for (long tenths = 0; tenths < 30; tenths++) {
-            int sent = 0;
-            while (sent < 20 && generator.next(context.at(tenths * 100_000_000)) instanceof Emit emit) {
-                assertThat(emit.operation().f()).isEqualTo("get");
-                generator = emit.rest();
-                sent++;
-            }
-            reads.add(sent);
+        Context follower = Context.of(16, 1);
+        for (int thread = 0; thread < 16; thread++) {
+            follower = thread == 0 ? follower : follower.invoked(thread);
         }
+        Context others =
+                Context.of(16, 1).invoked(0).invoked(1).invoked(2).invoked(3).at(1_000_000_000);
+        Emit changes = (Emit) new StoreGenerator(16, 1, false, Set.of(), Sizes.of(1)).next(follower);
 
-        assertThat(reads.subList(1, reads.size())).containsOnly(1);
+        Emit read = next(changes, Operation.Type.OK, Map.of("at", 7L), others);
+
+        assertThat(read.operation().f()).isEqualTo("get");
+        assertThat(read.rest().next(others.at(2_000_000_000)))
+                .as("the store has not moved on")
+                .isNotInstanceOf(Emit.class);
     }
 
     private static Emit next(Emit asked, Operation.Type type, @Nullable Object value, Context context) {
