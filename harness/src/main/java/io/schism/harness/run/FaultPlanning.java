@@ -18,6 +18,7 @@ import io.schism.nemesis.schedule.Repertoire;
 import io.schism.nemesis.schedule.Schedule;
 import io.schism.nemesis.schedule.ScheduleOptions;
 import io.schism.nemesis.target.AdminControl;
+import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClusterView;
 import io.schism.nemesis.target.Control;
@@ -96,6 +97,7 @@ final class FaultPlanning {
                 .add(AdminControl.class, system.admin(environment))
                 .add(UpgradeControl.class, system.upgrades(environment))
                 .add(SnapshotControl.class, system.snapshots(environment))
+                .add(ApiServerControl.class, system.apiServerControl())
                 .build();
     }
 

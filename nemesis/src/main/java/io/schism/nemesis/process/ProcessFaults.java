@@ -17,6 +17,7 @@ public final class ProcessFaults {
                 RestartProcess.family(),
                 SlowProcessor.family(),
                 ExhaustMemory.family(),
-                WipeNode.family());
+                WipeNode.family(),
+                StopApiServer.family());
     }
 }

@@ -44,4 +44,8 @@ public record Control<P>(String words, Class<P> port) {
     /** Puts nodes back to an old state. */
     public static final Control<SnapshotControl> SNAPSHOTS =
             new Control<>("a way to restore snapshots", SnapshotControl.class);
+
+    /** Kills and pauses API servers. */
+    public static final Control<ApiServerControl> API_SERVERS =
+            new Control<>("a layer of API servers", ApiServerControl.class);
 }

@@ -4,6 +4,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.target.AdminControl;
 import io.schism.nemesis.target.AdminControl.Action;
+import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClockControl.Skew;
 import io.schism.nemesis.target.CpuControl;
@@ -52,6 +53,7 @@ public final class InertPorts {
                 .add(AdminControl.class, new Admin())
                 .add(UpgradeControl.class, new Upgrades())
                 .add(SnapshotControl.class, new Snapshots())
+                .add(ApiServerControl.class, new SimulatedApiServers(false))
                 .build();
     }
 

@@ -2,6 +2,7 @@ package io.schism.nemesis.simulated;
 
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.target.AdminControl;
+import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.ClusterView;
 import io.schism.nemesis.target.Control;
@@ -26,6 +27,7 @@ public final class SimulatedCluster implements ClusterView {
     private final SimulatedNetwork network;
     private final SimulatedFreezer freezer = new SimulatedFreezer();
     private final SimulatedClocks clocks = new SimulatedClocks();
+    private final SimulatedApiServers apiServers = new SimulatedApiServers(true);
     private final SimulatedResources resources;
     private final SimulatedDisks disks;
     private final SimulatedOperator operator;
@@ -112,6 +114,7 @@ public final class SimulatedCluster implements ClusterView {
                 .add(AdminControl.class, operator)
                 .add(UpgradeControl.class, operator)
                 .add(SnapshotControl.class, operator)
+                .add(ApiServerControl.class, apiServers)
                 .build();
     }
 
@@ -132,6 +135,7 @@ public final class SimulatedCluster implements ClusterView {
                 && clocks.allTrue()
                 && resources.free()
                 && disks.sound()
+                && apiServers.nonePaused()
                 && operator.original()
                 && nodes.stream().allMatch(node -> runs(node) && !freezer.frozen(node));
     }

@@ -6,6 +6,7 @@ import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.Launcher;
 import io.schism.harness.environment.docker.image.Recipe;
 import io.schism.nemesis.target.AdminControl;
+import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
@@ -132,6 +133,11 @@ public interface TestedSystem extends Launcher {
 
     /** Changes the versions that nodes in this environment run; empty when this system never can. */
     default Optional<UpgradeControl> upgrades(Environment environment) {
+        return Optional.empty();
+    }
+
+    /** Kills and pauses the API servers in front of its nodes; empty when this system never has any. */
+    default Optional<ApiServerControl> apiServerControl() {
         return Optional.empty();
     }
 

@@ -16,8 +16,10 @@ import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.harness.system.etcd.EtcdSettings.Client;
 import io.schism.harness.system.etcd.EtcdSettings.Read;
 import io.schism.harness.system.etcd.EtcdSettings.Tls;
+import io.schism.harness.system.kubernetes.ApiServerProcesses;
 import io.schism.harness.system.kubernetes.ApiServers;
 import io.schism.nemesis.target.AdminControl;
+import io.schism.nemesis.target.ApiServerControl;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.SnapshotControl;
@@ -229,6 +231,15 @@ final class EtcdSystem implements TestedSystem {
             apiServers = new ApiServers(program, environment, logs, apiServerFlags());
         }
         return apiServers;
+    }
+
+    private synchronized Optional<ApiServers> startedApiServers() {
+        return Optional.ofNullable(apiServers);
+    }
+
+    @Override
+    public Optional<ApiServerControl> apiServerControl() {
+        return Optional.of(new ApiServerProcesses(apiServer.isPresent(), this::startedApiServers));
     }
 
     /** API servers compact by themselves. A user's every five minutes; here that would never be within a run. */

@@ -93,7 +93,7 @@ public final class EtcdType implements SystemType {
                 - etcd must be 3.5.13 or later, without TLS.
                 - API servers run on this machine. Each needs about 300 MB, and about ten seconds to start. Its log is
                   `nodes/NODE/api-server.log` in the run's directory.
-                - Faults hit members and their links; none kills or pauses an API server. `partition:client-node` cuts one off from
+                - `--faults api-server` kills and pauses them; all other faults hit members and their links. `partition:client-node` cuts one off from
                   its member. Members that are added during a run have none.
                 - API servers answer many lists from their own caches, and repeat some requests. This can hide a mistake of etcd that
                   the workload finds without them, so run both.

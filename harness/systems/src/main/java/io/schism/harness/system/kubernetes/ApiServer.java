@@ -39,7 +39,9 @@ final class ApiServer implements AutoCloseable {
             folder=$1 log=$2
             shift 2
             while :; do
-              "$@" </dev/null
+              "$@" </dev/null &
+              echo $! >"$folder/pid"
+              wait $!
               echo "%s with status $?"
               sleep 1
             done >>"$log" 2>&1 &
@@ -50,6 +52,7 @@ final class ApiServer implements AutoCloseable {
 
     private final LineProcess process;
     private final Path log;
+    private final Path pidFile;
     private final URI address;
     private final HttpClient http;
     private final String token = UUID.randomUUID().toString();
@@ -81,6 +84,7 @@ final class ApiServer implements AutoCloseable {
                     .build();
             Files.createDirectories(log.getParent());
             Path folder = ScratchFiles.folder("api"); // only its owner can look into it
+            this.pidFile = folder.resolve("pid");
             String certificate = Files.writeString(folder.resolve("server.pem"), identity.certificatePem())
                     .toString();
             String key = Files.writeString(folder.resolve("key.pem"), identity.keyPem())
@@ -142,6 +146,17 @@ final class ApiServer implements AutoCloseable {
                     : Optional.of("the API server ends again and again; " + log + " says why");
         } catch (IOException e) {
             return Optional.empty(); // there is no log yet
+        }
+    }
+
+    /** The process that was started last; empty while one is being started. */
+    Optional<Long> pid() {
+        try {
+            return Optional.of(Files.readString(pidFile).strip())
+                    .filter(pid -> !pid.isEmpty())
+                    .map(Long::valueOf);
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 

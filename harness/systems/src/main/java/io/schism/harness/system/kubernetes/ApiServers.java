@@ -96,6 +96,10 @@ public final class ApiServers implements AutoCloseable {
         return Optional.ofNullable(servers.get(node)).flatMap(ApiServer::hopeless);
     }
 
+    Optional<Long> pid(Node node) {
+        return Optional.ofNullable(servers.get(node)).flatMap(ApiServer::pid);
+    }
+
     /** Opens sessions, each with one server. */
     public Stores stores(Duration callDeadline) {
         return new PinnedStores<>(List.copyOf(servers.values()), server -> server.session(callDeadline));

@@ -10,6 +10,10 @@ import io.schism.harness.environment.process.SearchPath;
 import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.etcd.EtcdType;
 import io.schism.harness.system.etcd.NeedsEtcd;
+import io.schism.nemesis.target.ApiServerControl;
+import io.schism.nemesis.target.ApiServerControl.Signal;
+import io.schism.nemesis.target.Node;
+import io.schism.nemesis.target.ProcessControl.State;
 import io.schism.workloads.client.GuardedObjects;
 import io.schism.workloads.client.GuardedObjects.Attempt;
 import io.schism.workloads.client.KeyValue.Versioned;
@@ -91,6 +95,26 @@ class ApiServersTest {
                             + event.created())
                     .containsExactly("av3false", "bv5true", "cv6true", "a-false");
         }
+    }
+
+    @Test
+    void answersNothingWhilePausedAndComesBackAfterAKill() {
+        cluster.awaitReady();
+        Node node = new Node("n1");
+        ApiServerControl servers = cluster.system().apiServerControl().orElseThrow();
+        long pid = servers.pid(node).orElseThrow();
+
+        servers.signal(pid, Signal.STOP);
+        assertThat(servers.state(pid)).isEqualTo(State.PAUSED);
+        assertThat(cluster.system().healthy(cluster.environment(), node, Duration.ofSeconds(1)))
+                .isFalse();
+        servers.signal(pid, Signal.CONT);
+        cluster.awaitReady();
+
+        servers.signal(pid, Signal.KILL);
+        assertThat(servers.state(pid)).isEqualTo(State.DEAD);
+        cluster.awaitReady();
+        assertThat(servers.pid(node).map(servers::state)).contains(State.RUNNING);
     }
 
     @Test

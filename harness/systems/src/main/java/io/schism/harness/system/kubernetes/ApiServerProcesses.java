@@ -1,0 +1,64 @@
+package io.schism.harness.system.kubernetes;
+
+import io.schism.harness.environment.process.ProcessTable;
+import io.schism.harness.environment.process.Shell;
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.Polling;
+import io.schism.nemesis.target.ApiServerControl;
+import io.schism.nemesis.target.Node;
+import io.schism.nemesis.target.ProcessControl.State;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Sends signals to API servers, and to no process that this program has not started. Safe for several threads.
+ *
+ * @param wanted whether the run has API servers
+ * @param servers empty until they are started
+ */
+public record ApiServerProcesses(boolean wanted, Supplier<Optional<ApiServers>> servers) implements ApiServerControl {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    @Override
+    public Optional<String> refusal() {
+        return wanted
+                ? Optional.empty()
+                : Optional.of("there are no API servers; take --workload kubernetes --set api-server=PATH");
+    }
+
+    @Override
+    public Optional<Long> pid(Node node) {
+        return servers.get().flatMap(started -> started.pid(node));
+    }
+
+    @Override
+    public State state(long pid) {
+        return switch (ProcessTable.ofThisMachine().state(pid)) {
+            case 'T' -> State.PAUSED;
+            case 'Z', ProcessTable.GONE -> State.DEAD;
+            default -> State.RUNNING;
+        };
+    }
+
+    @Override
+    public void signal(long pid, Signal signal) {
+        if (ProcessHandle.current().descendants().noneMatch(ours -> ours.pid() == pid)) {
+            return;
+        }
+        try {
+            Shell.ofThisMachine().signal(signal.name(), pid);
+        } catch (IOException e) {
+            throw new FaultException("cannot send SIG" + signal + " to an API server (" + e.getMessage() + ")", e);
+        }
+        State effect =
+                switch (signal) {
+                    case KILL -> State.DEAD;
+                    case STOP -> State.PAUSED;
+                    case CONT -> State.RUNNING;
+                };
+        Polling.until(
+                state -> state == effect || state == State.DEAD, () -> state(pid), Duration.ofMillis(5), PATIENCE);
+    }
+}

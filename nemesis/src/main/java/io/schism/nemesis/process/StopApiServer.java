@@ -1,0 +1,107 @@
+package io.schism.nemesis.process;
+
+import io.schism.nemesis.Fault;
+import io.schism.nemesis.Healing;
+import io.schism.nemesis.Impact;
+import io.schism.nemesis.NotNowException;
+import io.schism.nemesis.Proof;
+import io.schism.nemesis.family.FaultFamily;
+import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.family.PerNode;
+import io.schism.nemesis.family.Readings;
+import io.schism.nemesis.family.Readings.Reading;
+import io.schism.nemesis.schedule.Target;
+import io.schism.nemesis.target.ApiServerControl;
+import io.schism.nemesis.target.ApiServerControl.Signal;
+import io.schism.nemesis.target.Control;
+import io.schism.nemesis.target.Node;
+import io.schism.nemesis.target.ProcessControl.State;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Kills or pauses the API servers in front of nodes; the nodes go on. A killed server must fill its cache again. A paused one wakes up with an old cache.
+ *
+ * <h2>Phases</h2>
+ * The signal; the state is read back at once. A paused server is held, then gets SIGCONT. A killed one is started again without the nemesis.
+ *
+ * <h2>Failure modes</h2>
+ * Servers that do not run just then are passed over. A kill ends a pause of the same server.
+ */
+record StopApiServer(Signal signal, List<Node> nodes, ApiServerControl servers) implements Fault {
+
+    static FaultFamily family() {
+        return new FaultFamily(
+                "api-server",
+                "Kills or pauses the API servers of Kubernetes in front of its target.",
+                List.of(
+                        described(
+                                        "Kills API servers with SIGKILL. They start again after a second, with an empty cache.")
+                                .momentary()
+                                .named("kill", sending(Signal.KILL)),
+                        described("Stops API servers with SIGSTOP. Their caches grow old.")
+                                .named("pause", sending(Signal.STOP))));
+    }
+
+    private static FaultVariant.Builder described(String summary) {
+        return FaultVariant.of(summary)
+                .provedBy("the state of the process, read from the operating system")
+                .onlyOnDemand("few clusters under test have API servers")
+                .needs(Control.API_SERVERS, ApiServerControl::refusal)
+                .targets(Target.values());
+    }
+
+    private static FaultVariant.Factory sending(Signal signal) {
+        return (planned, nodes, controls, random) ->
+                new StopApiServer(signal, nodes, controls.get(Control.API_SERVERS));
+    }
+
+    @Override
+    public String name() {
+        return (signal == Signal.KILL ? "kill" : "pause") + " API server of " + Node.names(nodes);
+    }
+
+    @Override
+    public Impact impact() {
+        return Impact.on(nodes);
+    }
+
+    @Override
+    public Healing inject() {
+        Map<Node, Long> pids = new LinkedHashMap<>();
+        nodes.forEach(node -> servers.pid(node)
+                .filter(pid -> servers.state(pid) == State.RUNNING)
+                .ifPresent(pid -> pids.put(node, pid)));
+        if (pids.isEmpty()) {
+            throw new NotNowException("no API server of " + Node.names(nodes) + " ran just then");
+        }
+        List<Node> hit = List.copyOf(pids.keySet());
+        PerNode<Stopped> stopped = PerNode.of(hit, node -> stop(Objects.requireNonNull(pids.get(node))));
+        Proof proof = Readings.of(hit, node -> read(node, stopped.on(node).pid()));
+        return Healing.of(() -> proof, stopped::close);
+    }
+
+    private Stopped stop(long pid) {
+        servers.signal(pid, signal);
+        return new Stopped(pid, servers);
+    }
+
+    private Reading read(Node node, long pid) {
+        State state = servers.state(pid);
+        String word = state.name().toLowerCase(Locale.ROOT);
+        return new Reading(
+                signal == Signal.KILL ? state == State.DEAD : state != State.RUNNING,
+                "the API server of " + node + ", pid " + pid + ", is " + word,
+                word);
+    }
+
+    private record Stopped(long pid, ApiServerControl servers) implements AutoCloseable {
+        @Override
+        public void close() {
+            servers.signal(pid, Signal.CONT);
+        }
+    }
+}

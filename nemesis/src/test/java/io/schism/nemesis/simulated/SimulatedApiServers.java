@@ -1,0 +1,50 @@
+package io.schism.nemesis.simulated;
+
+import io.schism.nemesis.target.ApiServerControl;
+import io.schism.nemesis.target.Node;
+import io.schism.nemesis.target.ProcessControl.State;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** One process in front of each node. */
+final class SimulatedApiServers implements ApiServerControl {
+    private final Map<Long, State> states = new ConcurrentHashMap<>();
+    private final boolean obeys;
+
+    SimulatedApiServers(boolean obeys) {
+        this.obeys = obeys;
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Optional<Long> pid(Node node) {
+        return Optional.of((long) node.name().hashCode());
+    }
+
+    @Override
+    public State state(long pid) {
+        return states.getOrDefault(pid, State.RUNNING);
+    }
+
+    @Override
+    public void signal(long pid, Signal signal) {
+        if (obeys) {
+            states.put(
+                    pid,
+                    switch (signal) {
+                        case KILL -> State.DEAD;
+                        case STOP -> State.PAUSED;
+                        case CONT -> State.RUNNING;
+                    });
+        }
+    }
+
+    boolean nonePaused() {
+        return !states.containsValue(State.PAUSED);
+    }
+}
