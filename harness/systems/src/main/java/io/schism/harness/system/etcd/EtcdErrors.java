@@ -7,8 +7,8 @@ import java.util.Objects;
 /**
  * What etcd's statuses mean, by code, and by text only where two errors share a code. The table is that of Jepsen's etcd tests.
  *
- * <p>{@code RESOURCE_EXHAUSTED} with "too many requests" was refused before it was proposed. With "database space exceeded" the write has
- * been applied. An unexpected code is {@link Kind#OTHER}, never a failure.
+ * <p>A request that gets "too many requests" was refused before it was proposed; etcd declares {@code RESOURCE_EXHAUSTED} for that, and sends
+ * {@code UNKNOWN}. With "database space exceeded" the write has been applied. An unexpected code is {@link Kind#OTHER}, never a failure.
  */
 final class EtcdErrors {
     private EtcdErrors() {}
@@ -21,7 +21,7 @@ final class EtcdErrors {
         return switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> Kind.TIMEOUT;
             case UNAVAILABLE -> text.equals("etcdserver: leader changed") ? Kind.LEADER_CHANGED : Kind.UNAVAILABLE;
-            case RESOURCE_EXHAUSTED ->
+            case RESOURCE_EXHAUSTED, UNKNOWN ->
                 text.equals("etcdserver: too many requests") ? Kind.TOO_MANY_REQUESTS : Kind.OTHER;
             case FAILED_PRECONDITION -> text.equals("etcdserver: not leader") ? Kind.NOT_LEADER : Kind.OTHER;
             case INVALID_ARGUMENT -> Kind.INVALID_REQUEST;

@@ -16,6 +16,7 @@ class EtcdErrorsTest {
         "UNAVAILABLE, etcdserver: leader changed, LEADER_CHANGED, false",
         "UNAVAILABLE, io exception, UNAVAILABLE, false",
         "RESOURCE_EXHAUSTED, etcdserver: too many requests, TOO_MANY_REQUESTS, true",
+        "UNKNOWN, etcdserver: too many requests, TOO_MANY_REQUESTS, true",
         "RESOURCE_EXHAUSTED, etcdserver: mvcc: database space exceeded, OTHER, false",
         "FAILED_PRECONDITION, etcdserver: not leader, NOT_LEADER, true",
         "INVALID_ARGUMENT, etcdserver: duplicate key given in txn request, INVALID_REQUEST, true",
