@@ -89,6 +89,13 @@ class StoreRunTest {
         assertThat(store("etcd").faults("kill").build().settings()).isEmpty();
     }
 
+    @Test
+    void refusesAFolderThatRatisWouldTakeForTwo() {
+        assertThatThrownBy(() -> replay(store("raft").runs(runs.resolve("a,b")).faults("none")))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("the path has a comma");
+    }
+
     private static void convicts(RunOptions broken) {
         for (int seed = 1; seed <= MOST_RUNS; seed++) {
             CheckResult replay = replay(broken.seed(seed));

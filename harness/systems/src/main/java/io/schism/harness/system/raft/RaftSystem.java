@@ -97,6 +97,15 @@ final class RaftSystem implements TestedSystem {
                 + " distorts its sleeps more and more; use wall-clock faults, or another system");
     }
 
+    /** Ratis reads a comma as the beginning of a second folder. */
+    @Override
+    public void prepare(Path runDirectory) {
+        if (runDirectory.toAbsolutePath().toString().contains(",")) {
+            throw new IllegalArgumentException("Ratis cannot keep its data in " + runDirectory.toAbsolutePath()
+                    + ", because the path has a comma; give --runs another folder");
+        }
+    }
+
     @Override
     public Launch launch(Site site, List<Site> all) {
         Map<String, String> peers = new LinkedHashMap<>();
