@@ -1,12 +1,11 @@
 package io.schism.harness.commands;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
 import io.schism.harness.bugs.KnownBug.Measured;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
@@ -93,21 +93,21 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
             if (out.toString().isBlank()) {
                 return new Trial(exit, err.toString().strip(), "", seconds, OptionalLong.empty());
             }
-            try {
-                JsonNode outcome = new ObjectMapper().readTree(out.toString());
-                return new Trial(
-                        exit,
-                        outcome.path("reason").asText(),
-                        outcome.path("directory").asText(),
-                        seconds,
-                        outcome.has("contradicted_at")
-                                ? OptionalLong.of(
-                                        outcome.path("contradicted_at").asLong())
-                                : OptionalLong.empty());
-            } catch (JsonProcessingException e) {
-                throw new IllegalStateException("./schism test --json did not write JSON", e);
-            }
+            Printed outcome = Json.read(out.toString(), Printed.class)
+                    .orElseThrow(() -> new IllegalStateException("./schism test --json did not write JSON"));
+            Long at = outcome.contradictedAt();
+            return new Trial(
+                    exit,
+                    outcome.reason(),
+                    outcome.directory(),
+                    seconds,
+                    at == null ? OptionalLong.empty() : OptionalLong.of(at));
         }
+
+        private record Printed(
+                String reason,
+                String directory,
+                @JsonProperty("contradicted_at") @Nullable Long contradictedAt) {}
 
         boolean convicted() {
             return exit == ExitCode.INVALID.number();

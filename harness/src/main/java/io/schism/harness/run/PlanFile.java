@@ -1,10 +1,9 @@
 package io.schism.harness.run;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.harness.bugs.BugPlans;
 import io.schism.nemesis.schedule.Plan;
+import io.schism.results.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,8 +14,6 @@ import java.util.Optional;
 
 /** What {@code --plan} takes: the {@code faults.jsonl} of a run, a file written by hand, or the plan of a row of the ledger. Stateless. */
 public final class PlanFile {
-    private static final TypeReference<Map<String, Object>> LINE = new TypeReference<>() {};
-
     private PlanFile() {}
 
     /**
@@ -25,13 +22,12 @@ public final class PlanFile {
      * @throws IllegalArgumentException when it cannot be read or is no plan, in one line that says where
      */
     public static Plan read(Path file) {
-        ObjectMapper json = new ObjectMapper();
         List<Map<String, Object>> lines = new ArrayList<>();
         int number = 0;
         try {
             for (String line : linesOf(file)) {
                 number++;
-                Map<String, Object> event = json.readValue(line, LINE);
+                Map<String, Object> event = Json.object(line);
                 if ("planned".equals(event.get("event"))) {
                     lines.add(event);
                 }

@@ -1,7 +1,5 @@
 package io.schism.harness.commands.check;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.Budget;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
@@ -10,9 +8,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.run.CombinedChecker;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -39,7 +34,8 @@ final class EarlierValue {
     static Optional<String> hint(Function<Object, Checker> judges, History history, Budget budget) {
         return of(history)
                 .filter(value -> valid(judges, value, history, budget))
-                .map(value -> "valid with --initial '" + json(value) + "', if that was there before the run");
+                .map(value ->
+                        "valid with --initial '" + OperationJson.text(value) + "', if that was there before the run");
     }
 
     private static boolean valid(Function<Object, Checker> judges, Object value, History history, Budget budget) {
@@ -67,15 +63,5 @@ final class EarlierValue {
         Set<@Nullable Object> values = new HashSet<>(found.values());
         Object only = values.size() == 1 ? values.iterator().next() : null;
         return only instanceof Collection<?> list && list.isEmpty() ? Optional.empty() : Optional.ofNullable(only);
-    }
-
-    private static String json(Object value) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator generator = new JsonFactory().createGenerator(text)) {
-            OperationJson.writeValue(generator, value);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
     }
 }

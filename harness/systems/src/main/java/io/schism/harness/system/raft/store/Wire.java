@@ -1,7 +1,5 @@
 package io.schism.harness.system.raft.store;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.replay.StoreAnswer;
 import io.schism.checkers.replay.StoreRequest;
@@ -11,17 +9,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
-/** Requests and replies as bytes, for the network and the log. All nodes run the same build, so there is no version in them. */
+/**
+ * Requests and replies as bytes, for the network and the log. All nodes run the same build, so there is no version in them. They are written by hand,
+ * because loading Jackson's mapper would slow down every start of a node.
+ */
 public final class Wire {
-    private static final JsonFactory JSON = new JsonFactory();
-
     private Wire() {}
 
     public static byte[] encode(Request request) {
@@ -34,7 +31,7 @@ public final class Wire {
                 out.writeByte(0);
                 out.writeBoolean(ask.forwarded());
                 write(out, ask.request().f());
-                write(out, json(ask.request().json()));
+                write(out, OperationJson.text(ask.request().json()));
             }
             if (request instanceof Request.State) {
                 out.writeByte(2);
@@ -124,17 +121,7 @@ public final class Wire {
 
     /** An answer as text. */
     public static Reply answered(StoreAnswer answer) {
-        return new Reply.Answered(json(answer.json()));
-    }
-
-    private static String json(Map<String, Object> object) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator generator = JSON.createGenerator(text)) {
-            OperationJson.writeValue(generator, object);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return text.toString();
+        return new Reply.Answered(OperationJson.text(answer.json()));
     }
 
     private static Request ask(DataInputStream in) throws IOException {
