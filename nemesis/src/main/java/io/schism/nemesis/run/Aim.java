@@ -19,18 +19,25 @@ public enum Aim {
             new Step(0, 3000, "partition", "deaf-leader", Map.of()).optional(),
             new Step(400, 2600, "partition", "leader", Map.of())),
 
-    /** It wakes up with requests and timers from a term that is over. */
-    PAUSED_LEADER("leaders deposed without knowing it", new Step(0, 2600, "pause", "leader", Map.of())),
+    /** It wakes up with requests and timers from a term that is over, and for a moment nobody can tell it so. */
+    PAUSED_LEADER(
+            "leaders deposed without knowing it",
+            new Step(0, 3000, "partition", "leader", Map.of()).optional(),
+            new Step(0, 2500, "pause", "leader", Map.of())),
 
-    /** What it sends is late, so it dies with entries that nobody else has. */
+    /** What it sends is late, so it dies with entries that nobody else has. One of those who stand for election lacks even older ones. */
     KILLED_LEADER(
             "writes in flight at a change of leader",
-            new Step(0, 500, "packet", "delay", Map.of("target", "leader", "delay", "300ms", "links", "peers-out"))
+            new Step(0, 2200, "partition", "one-link", Map.of()).optional(),
+            new Step(400, 500, "packet", "delay", Map.of("target", "leader", "delay", "300ms", "links", "peers-out"))
                     .optional(),
-            new Step(300, 1500, "kill", "leader", Map.of())),
+            new Step(700, 2000, "kill", "leader", Map.of())),
 
-    /** It is still asked, and has much to catch up with afterwards. */
-    NODE_LEFT_BEHIND("reads at a node that lacked newer writes", new Step(0, 2500, "partition", "one", Map.of())),
+    /** It is still asked, and has much to catch up with afterwards. What was sent to it meanwhile is lost with the connections, so it may need a snapshot. */
+    NODE_LEFT_BEHIND(
+            "reads at a node that lacked newer writes",
+            new Step(0, 2500, "partition", "one", Map.of()),
+            new Step(2200, 0, "reset", "all", Map.of()).optional()),
 
     /** Its timers go on while its log stands still, as in an idle cluster. Meanwhile it is deposed. */
     STALLED_LEADER(
@@ -38,11 +45,8 @@ public enum Aim {
             new Step(0, 3500, "disk", "slow-fsync", Map.of("target", "leader", "delay", "3500ms")),
             new Step(400, 2400, "partition", "leader", Map.of()).optional()),
 
-    /** Syncs are slow, so whatever is acknowledged before its sync is lost. After the first slow one, all nodes wait with the same writes. */
-    POWER_FAILURE(
-            "writes acknowledged just before a power failure",
-            new Step(0, 1600, "disk", "slow-fsync", Map.of("target", "all", "delay", "500ms")).optional(),
-            new Step(600, 300, "power", "all", Map.of())),
+    /** It meets the cluster at full speed. No sync ends in its first moment, so whatever is acknowledged before its sync is lost. */
+    POWER_FAILURE("writes acknowledged just before a power failure", new Step(0, 300, "power", "all", Map.of())),
 
     /** All that is only in memory is lost. A power failure does that, too. */
     ALL_KILLED("stops of all nodes at once", new Step(0, 300, "kill", "all", Map.of()));

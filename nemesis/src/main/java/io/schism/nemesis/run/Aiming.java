@@ -36,7 +36,7 @@ public final class Aiming {
     private static final Duration ROUND = Duration.ofSeconds(25);
 
     /** What the aim that stops all nodes needs, with the rest before it. */
-    private static final Duration LAST_AIM = Duration.ofMillis(3200);
+    private static final Duration LAST_AIM = Duration.ofSeconds(2);
 
     private final Map<Aim, List<Aim.Step>> possible = new EnumMap<>(Aim.class);
     private final List<Repertoire.LeftOut> leftOut = new ArrayList<>();

@@ -58,7 +58,7 @@ class AimingTest {
     @Test
     void theLastSecondsBelongToTheStopOfAllNodes() {
         assertThat(new Aiming(catalog, cluster.allControls(), RUN, 1)
-                        .next(() -> RUN.minusSeconds(6), Set::of)
+                        .next(() -> RUN.minusSeconds(5), Set::of)
                         .faults())
                 .extracting(PlannedFault::label)
                 .endsWith("power:all");
@@ -85,7 +85,7 @@ class AimingTest {
 
         PlannedFault again = aiming.next(() -> Duration.ZERO, () -> Set.of(Aim.PAUSED_LEADER.situation()))
                 .faults()
-                .get(0);
+                .get(1);
 
         assertThat(again.label()).isEqualTo("pause:leader");
         assertThat(again.hold()).isEqualTo(first.hold().multipliedBy(2));
