@@ -21,6 +21,9 @@ final class EndedLease {
     /** For how long a leader that has come back may still send what it had decided before; etcd waits 7 s for each revocation. */
     private static final long AFTERMATH = TimeUnit.SECONDS.toNanos(10);
 
+    /** A leader that is back needs some time to let go of its leases. */
+    private static final long STEPPING_DOWN = TimeUnit.SECONDS.toNanos(1);
+
     private final Facts facts;
     private final RecordedCall wrong;
 
@@ -83,11 +86,16 @@ final class EndedLease {
         return facts.inForce(next.span().from())
                 .filter(fault -> fault.healed() != null && fault.healed() < gone && gone < fault.healed() + AFTERMATH)
                 .filter(fault -> paused(old, fault) || cutOff(old, next, fault))
+                .filter(fault -> !outlasted(next, Math.max(old.span().to(), Objects.requireNonNull(fault.healed()))))
                 .findFirst()
                 .map(fault -> new Cause(
                         paused(old, fault) ? Rule.LEASES_AFTER_PAUSE : Rule.LEASES_AFTER_PARTITION,
                         old.node() + " led term " + old.span().term()
-                                + (paused(old, fault) ? " and was paused from " : " and was cut off from ")
+                                + (!paused(old, fault)
+                                        ? " and was cut off from "
+                                        : Roles.pauses(fault)
+                                                ? " and was paused from "
+                                                : " and waited for its disk from ")
                                 + Facts.at(Facts.begun(fault)) + " to "
                                 + Facts.at(Objects.requireNonNull(fault.healed())) + ", " + next.node()
                                 + " led term " + next.span().term() + " from "
@@ -98,8 +106,20 @@ final class EndedLease {
                         Facts.begun(fault)));
     }
 
+    /** Whether the lease still had time by the clock of the old leader when that was back. Then something else has ended it. */
+    private boolean outlasted(Reign next, long back) {
+        return renewals()
+                .filter(call -> Contradiction.end(call) < next.span().from())
+                .anyMatch(call -> call.completion() != null
+                        && call.completion().value() instanceof Map<?, ?> answer
+                        && answer.get("seconds") instanceof Long seconds
+                        && call.invocation().time() + TimeUnit.SECONDS.toNanos(seconds) > back + STEPPING_DOWN);
+    }
+
+    /** A leader whose syncs stall stands still as well. */
     private static boolean paused(Reign old, FaultWindow fault) {
-        return Roles.pauses(fault) && fault.down().contains(old.node());
+        return (Roles.pauses(fault) && fault.down().contains(old.node()))
+                || (fault.variant().equals("slow-fsync") && fault.targets().contains(old.node()));
     }
 
     private static boolean cutOff(Reign old, Reign next, FaultWindow fault) {

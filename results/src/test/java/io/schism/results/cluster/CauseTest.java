@@ -239,6 +239,30 @@ class CauseTest {
     }
 
     @Test
+    void namesTheLeaderWhoseDiskHadStalledWhenRenewedLeasesWereGone() {
+        faults.add(new FaultWindow(
+                1,
+                "disk",
+                "slow-fsync",
+                "",
+                List.of("n3"),
+                null,
+                nanos(7),
+                nanos(12),
+                true,
+                "",
+                "",
+                null,
+                List.of(),
+                List.of()));
+        leadsAndIsReplaced(9, 9.1);
+        renewedAndGone();
+
+        assertThat(cause("died-early", Map.of(), Map.of()))
+                .startsWith("n3 led term 2 and waited for its disk from 7.0 s to 12.0 s");
+    }
+
+    @Test
     void blamesNoOldLeaderForLeasesWhileItIsAwayOrWasReplacedEarlier() {
         leadsAndIsReplaced(6.5, 9.1);
         renewedAndGone();
@@ -274,6 +298,21 @@ class CauseTest {
 
         assertThat(cause("lease-ended-early", Map.of(), Map.of()))
                 .contains("was paused", "renewed at 11.5 s were gone 1000 ms later");
+    }
+
+    @Test
+    void blamesNoOldLeaderForALeaseThatWasLongerThanItsPause() {
+        faults.add(fault("pause", 7, 12, List.of("n3"), List.of("n3"), List.of(), ""));
+        leadsAndIsReplaced(9, 12.1);
+        call(0, 2, 2.5, "write", Map.of("lease", 5L));
+        call(0, 6, 6.5, "renew", Map.of("lease", 5L, "seconds", 8L));
+        call(0, 11, 11.5, "renew", Map.of("lease", 5L, "seconds", 8L));
+        call(1, 12, 12.5, "changes", Map.of("at", 8L));
+        assertThat(cause("lease-ended-early", Map.of(), Map.of())).isEmpty();
+
+        operations.set(
+                3, new Operation(3, nanos(6.5), 0, Type.OK, "renew", 1L, Map.of("lease", 5L, "seconds", 2L), null));
+        assertThat(cause("lease-ended-early", Map.of(), Map.of())).contains("was paused");
     }
 
     private void renewedAndGone() {
