@@ -49,7 +49,8 @@ public final class Recognition {
         }
     }
 
-    static Explanation of(RunRecord run) {
+    /** The same for a run that is at hand. */
+    public static Explanation of(RunRecord run) {
         List<Optional<Cause>> causes = causes(run);
         String cause = causes.stream()
                 .flatMap(Optional::stream)

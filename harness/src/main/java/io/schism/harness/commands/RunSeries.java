@@ -2,6 +2,7 @@ package io.schism.harness.commands;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.harness.bugs.Recognition;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.ProgressLine;
@@ -13,6 +14,7 @@ import io.schism.harness.run.RunOutcome;
 import io.schism.harness.run.TestRun;
 import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
+import io.schism.results.night.NightRun.Explanation;
 import io.schism.results.report.ConsoleSummary;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
@@ -136,7 +138,18 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
 
     private static String summary(RunOutcome outcome) {
         return "\n" + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), Terminal.OUT.hasColours())
-                + suggestion(outcome.record().info());
+                + known(explanation(outcome)) + suggestion(outcome.record().info());
+    }
+
+    private static Explanation explanation(RunOutcome outcome) {
+        return verdict(outcome) == Verdict.INVALID ? Recognition.of(outcome.record()) : Explanation.NONE;
+    }
+
+    /** Whoever sees a red run first wants to know whether it is news. */
+    static String known(Explanation failure) {
+        return failure.bug().isEmpty()
+                ? ""
+                : "known   Probably a known bug: docs/reference/bugs.md#" + failure.bug() + "\n";
     }
 
     /** Some systems have no faults by default, so that a first try is quick. What such a run shows is little. */
@@ -156,6 +169,10 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
         object.put("verdict", verdict(outcome).word());
         object.put("reason", outcome.result().reason());
         outcome.result().contradictedAt().ifPresent(time -> object.put("contradicted_at", time));
+        String bug = explanation(outcome).bug();
+        if (!bug.isEmpty()) {
+            object.put("known_bug", bug);
+        }
         object.put("directory", outcome.directory().toString());
         object.put("seed", outcome.record().info().seed());
         object.put("operations", outcome.record().history().invocations());
