@@ -10,6 +10,7 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Stores;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,11 @@ public interface Workload {
     /** Processes for each node when nobody says another number. */
     default int usualProcesses() {
         return 4;
+    }
+
+    /** How long clients wait for an answer when nobody says another time. */
+    default Duration usualCallTimeout() {
+        return Duration.ofSeconds(1);
     }
 
     /**

@@ -15,10 +15,11 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All changes of a store in their one order, put together from what its members told those who watched. Every {@code ok changes} operation claims:
+ * All changes of a store in their one order, put together from what its members told those who watched. Every {@code ok changes} operation without keys claims:
  * these are all changes from there to here. Claims that cover the same position must agree; where they do not, that is a finding, and most votes
  * decide what the log has there. Immutable once read.
  */
@@ -110,6 +111,33 @@ final class ChangeLog {
         return found;
     }
 
+    /**
+     * Holds what a watch of some keys was told against the log, as far as that is known.
+     *
+     * @param place of its completion in the history
+     */
+    void judge(int place, long from, Keys watched, Told answer) {
+        if (!ordered(place, from, answer)) {
+            return;
+        }
+        Map<Long, List<Entry>> byPosition = answer.changes().stream().collect(Collectors.groupingBy(Entry::modified));
+        for (long position = Math.max(1, from); position <= Math.min(end, last(answer)); position++) {
+            List<Entry> given = byPosition.getOrDefault(position, List.of());
+            List<Entry> right = at(position).stream()
+                    .filter(change -> watched.contains(change.key()))
+                    .toList();
+            if (!given.equals(right)) {
+                findings.add(
+                        "watch-disagrees",
+                        "At position " + position + " a watch of " + watched + " was told " + words(given, right)
+                                + ", but the log has " + (right.isEmpty() ? "no change of theirs" : right),
+                        List.of(history.get(history.pairOf(place)), excerpt(place, position, given), excerpt(position)),
+                        Map.of("position", position));
+                return;
+            }
+        }
+    }
+
     /** The keys that go with this lease at this position. */
     List<Entry> ofLease(long lease, long position) {
         List<Entry> found = new ArrayList<>();
@@ -147,14 +175,16 @@ final class ChangeLog {
         }
     }
 
-    /** The answer, when this is the completion of an order for changes. */
+    /** The answer, when this is the completion of a request for all changes. */
     private @Nullable Told toldBy(int place) {
         Operation operation = history.get(place);
         if (operation.type() != Operation.Type.OK || !operation.f().equals("changes")) {
             return null;
         }
         try {
-            return (Told) StoreAnswer.of(new Changes(from(place), false), operation.value());
+            Changes asked = (Changes) StoreRequest.of(
+                    operation.f(), history.get(history.pairOf(place)).value());
+            return asked.keys() == null ? (Told) StoreAnswer.of(asked, operation.value()) : null;
         } catch (IllegalArgumentException e) {
             findings.unfit(operation, String.valueOf(e.getMessage()));
             return null;

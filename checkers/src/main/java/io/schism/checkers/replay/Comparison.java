@@ -80,7 +80,8 @@ public record Comparison(String key, Column column, Sign sign, Object operand) {
 
     @Override
     public String toString() {
-        return column.name().toLowerCase(Locale.ROOT) + " of " + key + " " + sign.text + " " + operand;
+        return column.name().toLowerCase(Locale.ROOT) + " of " + key + " " + sign.text + " "
+                + Entry.shortened(operand.toString());
     }
 
     /** How the key's value or number must stand to the operand. */

@@ -21,6 +21,8 @@ public record Entry(String key, long modified, @Nullable String value, long vers
     /** The lease of an entry whose store does not say which one it goes with. */
     public static final long UNTOLD = -1;
 
+    private static final int LONGEST_SHOWN = 80;
+
     public Entry {
         Objects.requireNonNull(key, "key");
     }
@@ -103,7 +105,15 @@ public record Entry(String key, long modified, @Nullable String value, long vers
         if (value == null) {
             return key + " deleted";
         }
-        return key + (value.isEmpty() ? "" : " = " + value) + " (version " + version + ")";
+        return key + (value.isEmpty() ? "" : " = " + shortened(value)) + " (version " + version + ")";
+    }
+
+    /** A value for people: of a long one, its two ends and its length. */
+    static String shortened(String value) {
+        int length = value.length();
+        return length <= LONGEST_SHOWN
+                ? value
+                : value.substring(0, 20) + "…" + value.substring(length - 20) + " (" + length + " characters)";
     }
 
     /**
@@ -113,6 +123,9 @@ public record Entry(String key, long modified, @Nullable String value, long vers
     String difference(Entry right) {
         if (equals(right) || !toString().equals(right.toString())) {
             return "";
+        }
+        if (!Objects.equals(value, right.value)) {
+            return " with other characters in the middle";
         }
         if (modified != right.modified) {
             return " of position " + modified + " instead of " + right.modified;

@@ -25,6 +25,9 @@ final class LeaseTimes {
     /** By term of a leader: the highest position at which an answer was given in it. */
     private final Map<Long, Long> reached = new HashMap<>();
 
+    /** By term of a leader: when the last grant that was answered in it had been sent. Until then, a majority followed that leader. */
+    private final Map<Long, Long> followed = new HashMap<>();
+
     /** Takes note of a fault: with the clocks of nodes moved, nothing can be said about the time of leases. */
     void fault(Operation operation) {
         clocksMoved |= operation.f().equals("clock");
@@ -37,6 +40,9 @@ final class LeaseTimes {
             return;
         }
         reached.merge(answer.leader(), answer.position(), Math::max);
+        if (invocation.f().equals("grant")) {
+            followed.merge(answer.leader(), invocation.time(), Math::max);
+        }
         if (terms.isEmpty() || answer.term() > terms.get(terms.size() - 1)[0]) {
             terms.add(new long[] {answer.term(), completion.time()});
         }
@@ -74,7 +80,7 @@ final class LeaseTimes {
      * answers name the term, and once it has changed, only the first promise counts, which every leader knows.
      *
      * <p>In every version a leader that was cut off goes on renewing from memory (etcd-io/etcd#18428). So a renewal counts only if its own term lasted
-     * until the keys went.
+     * until the keys went, or a later grant proves that its leader was not cut off. Every later leader then begins the lease's time anew.
      *
      * @param position where its keys went
      * @param told when somebody was told that its keys are gone
@@ -98,6 +104,8 @@ final class LeaseTimes {
     }
 
     private boolean confirmed(Promise promise, long position) {
-        return promise.leader() == 0 || reached.getOrDefault(promise.leader(), 0L) >= position;
+        return promise.leader() == 0
+                || reached.getOrDefault(promise.leader(), 0L) >= position
+                || followed.getOrDefault(promise.leader(), -1L) > promise.told();
     }
 }

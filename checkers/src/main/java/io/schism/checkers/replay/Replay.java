@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>the log: members agree on it, nothing is missing, versions add up ({@code members-disagree}, {@code changes-out-of-order},
  *       {@code change-missing});
+ *   <li>watches of some keys: they are told what the log has of these keys ({@code watch-disagrees});
  *   <li>answers: each is what the state at its position gives ({@code wrong-answer});
  *   <li>changes: an acknowledged write is in the log at its position, with its whole effect ({@code lost-write}), and every change belongs to exactly
  *       one request ({@code position-shared}, {@code unasked-change}, {@code done-twice}, {@code refused-yet-done}, {@code torn-write});
@@ -103,7 +104,10 @@ public final class Replay implements Checker {
             } catch (SpentException e) {
                 spent = e.getMessage();
             }
-            suspects.sort(Comparator.comparingInt(Suspect::place));
+            // Released versions of etcd end leases early. Another violation must not hide behind that.
+            suspects.sort(
+                    Comparator.comparing((Suspect suspect) -> suspect.title().equals("lease-ended-early"))
+                            .thenComparingInt(Suspect::place));
             suspects.forEach(this::tell);
             return result();
         }
@@ -165,6 +169,9 @@ public final class Replay implements Checker {
                 if (asked.until() > 0) {
                     tellings.computeIfPresent(asked.node(), (node, telling) ->
                             new long[] {telling[0], Math.max(telling[1], answer.position())});
+                }
+                if (asked.keys() != null) {
+                    log.judge(place, asked.from(), asked.keys(), (Told) answer);
                 }
                 List<Entry> changes = ((Told) answer).changes();
                 learn(changes.isEmpty() ? 0 : changes.get(changes.size() - 1).modified(), place);

@@ -57,7 +57,8 @@ public sealed interface StoreRequest {
                         fields.number("from"),
                         fields.flag("anew"),
                         fields.number("until", 0),
-                        fields.number("node", 0));
+                        fields.number("node", 0),
+                        fields.get("key") == null ? null : keys(fields));
             default -> throw new IllegalArgumentException("'" + f + "' is no request of a store");
         };
     }
@@ -105,7 +106,7 @@ public sealed interface StoreRequest {
 
         @Override
         public String toString() {
-            return "put " + key + " = " + value;
+            return "put " + key + " = " + Entry.shortened(value);
         }
     }
 
@@ -452,17 +453,28 @@ public sealed interface StoreRequest {
     }
 
     /**
-     * Asks for all changes from a position on, as far as the node tells them now.
+     * Asks for the changes from a position on, as far as the node tells them now.
      *
      * @param from the first position wanted
-     * @param anew whether to open a new watch for it instead of reading on from the one before
+     * @param anew whether it has a watch to itself, instead of reading on from the one before
      * @param until the position that the node must have told in the end, or 0 when it need not
      * @param node which node that is, from 0; only looked at together with {@code until}
+     * @param keys whose changes are wanted; null for those of all keys, from which the log is put together
      */
-    record Changes(long from, boolean anew, long until, long node) implements StoreRequest {
-        /** Changes that the node may tell or not. */
+    record Changes(
+            long from,
+            boolean anew,
+            long until,
+            long node,
+            @Nullable Keys keys) implements StoreRequest {
+        /** All changes, which the node may tell or not. */
         public Changes(long from, boolean anew) {
-            this(from, anew, 0, 0);
+            this(from, anew, 0, 0, null);
+        }
+
+        /** The changes of these keys. */
+        public Changes(long from, Keys keys) {
+            this(from, false, 0, 0, keys);
         }
 
         @Override
@@ -472,7 +484,7 @@ public sealed interface StoreRequest {
 
         @Override
         public Map<String, Object> json() {
-            return new Fields.Builder()
+            return (keys == null ? new Fields.Builder() : StoreRequest.json(keys))
                     .put("from", from)
                     .unless(false, "anew", anew)
                     .unless(0L, "until", until)

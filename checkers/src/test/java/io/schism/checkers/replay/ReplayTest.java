@@ -99,6 +99,13 @@ class ReplayTest {
                 8 invoke changes {"from":3}
                 8 ok changes {"at":5,"changes":[["a",3,"y",2,2],["a",5]]}
                 """),
+        WATCH_OF_ONE_KEY(Verdict.VALID, "", WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"a\",5]")),
+        WATCH_OF_ONE_KEY_THAT_MISSES_A_CHANGE(Verdict.INVALID, "watch-disagrees", WRITES + LOG + watchOfA("[\"a\",5]")),
+        WATCH_OF_ONE_KEY_THAT_IS_TOLD_OF_ANOTHER(
+                Verdict.INVALID,
+                "watch-disagrees",
+                WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"b\",4,\"z\",1,4],[\"a\",5]")),
+        WATCH_OF_ONE_KEY_MAKES_NO_LOG(Verdict.UNKNOWN, "", WRITES + watchOfA("").replace("\"from\":3", "\"from\":1")),
         TRANSACTION_ON_THE_STATE_BEFORE_IT(Verdict.VALID, "", """
                 0 invoke txn {"if":[["a","version","=",0]],"then":[["put",{"key":"a","value":"x"}],["get",{"key":"a"}]],"else":[["get",{"key":"a"}]]}
                 0 ok txn {"at":2,"succeeded":true,"answers":[{"at":2},{"count":1,"entries":[["a",2,"x",1,2]]}]}
@@ -124,6 +131,13 @@ class ReplayTest {
                 Verdict.VALID, "", renewed(",\"leader\":1", ",\"leader\":1") + grantIn(2)),
         LEASE_RENEWED_BY_THE_LEADER_UNDER_WHICH_IT_ENDED_EARLY(
                 Verdict.INVALID, "lease-ended-early", renewed(",\"leader\":1", ",\"leader\":2") + grantIn(2)),
+        LEASE_RENEWED_BY_A_LEADER_THAT_STILL_GRANTED_AFTERWARDS(
+                Verdict.INVALID, "lease-ended-early", grantAfterRenewal(1_520)),
+        LEASE_RENEWED_WHILE_THE_LAST_GRANT_OF_ITS_LEADER_WAS_UNDER_WAY(Verdict.VALID, "", grantAfterRenewal(1_505)),
+        LEASE_THAT_ENDED_EARLY_HIDES_NOTHING(Verdict.INVALID, "stale-read", lease(1_500) + """
+                1 invoke get {"key":"b"} @1600
+                1 ok get {"at":2,"count":0} @1610
+                """),
         CAMPAIGN_WON_WHILE_AN_OLDER_KEY_WAS_THERE(
                 Verdict.INVALID, "lock-held-twice", campaigns("""
                         2 invoke put {"key":"a","value":"x"}
@@ -196,6 +210,23 @@ class ReplayTest {
                     9 invoke changes {"from":1} @1600
                     9 ok changes {"at":3,"changes":[["a",2,"x",1,2,7],["a",3]]} @2500
                     """.formatted(grant, renewal);
+        }
+
+        private static String watchOfA(String told) {
+            return """
+                    8 invoke changes {"key":"a","from":3}
+                    8 ok changes {"at":5,"changes":[%s]}
+                    """.formatted(told);
+        }
+
+        /** As {@link #renewed}. A grant that is sent at this time, near the renewal, is answered in the same term. */
+        private static String grantAfterRenewal(long sent) {
+            String grant = "1 invoke grant {\"seconds\":2} @" + sent + "\n";
+            String next = sent < 1_510 ? "0 ok renew" : "9 invoke";
+            return renewed(",\"leader\":1", ",\"leader\":1")
+                    .replace(next, grant + next)
+                    .replace(
+                            "9 invoke", "1 ok grant {\"at\":2,\"lease\":8,\"seconds\":2,\"leader\":1} @1530\n9 invoke");
         }
 
         /** Another lease, granted in this term after the first has ended. */
@@ -271,6 +302,17 @@ class ReplayTest {
 
         assertThat(result.reason())
                 .contains("the log has [a = x (version 1) without its lease], but", "[a = x (version 1)]");
+    }
+
+    @Test
+    void showsALongValueByItsEndsAndItsLength() {
+        String history = (WRITES + LOG).replace("\"value\":\"z\"", "\"value\":\"z" + ".".repeat(999) + "\"");
+
+        assertThat(new Replay()
+                        .check(Lines.history(history), Budget.ofDefaults())
+                        .reason())
+                .contains(".….", ". (1000 characters)")
+                .hasSizeLessThan(250);
     }
 
     /** A store that does not say which lease a key goes with has not said anything wrong. */

@@ -127,7 +127,7 @@ public final class RunOptions {
             names = "--concurrency",
             paramLabel = "N",
             description = "Clients at the same time, such as 10, or 2n for two per node; 4n by default, 2n for"
-                    + " maelstrom, and 16n for the workload store.")
+                    + " maelstrom, and 32n for the workload store (128n with etcd).")
     private @Nullable String concurrency;
 
     @Option(
@@ -175,7 +175,8 @@ public final class RunOptions {
     @Option(
             names = "--call-timeout",
             paramLabel = "TIME",
-            description = "Deadline of every client call; 1s by default, and 5s for maelstrom (1s for its lin-kv).")
+            description =
+                    "Deadline of every client call; 1s by default, 4s for the workload store, and 5s for maelstrom (1s for its lin-kv).")
     private @Nullable Duration callTimeout;
 
     @Option(
@@ -221,13 +222,13 @@ public final class RunOptions {
                 Optional.ofNullable(plan),
                 timeLimit,
                 rate == null ? doing.usualRate() : rate,
-                concurrency == null ? doing.usualProcesses() * count : processes(concurrency, count),
+                concurrency == null ? type.usualProcesses(doing) * count : processes(concurrency, count),
                 operationsPerKey(),
                 seed == null ? 0 : seed,
                 allSettings(aimed ? type.frequentSnapshots() : Map.of()),
                 Optional.ofNullable(program),
                 Optional.ofNullable(image),
-                callTimeout == null ? type.usualCallTimeout(doing.name(), settings) : callTimeout,
+                callTimeout == null ? type.usualCallTimeout(doing, settings) : callTimeout,
                 readyTimeout,
                 checkBudget,
                 runs,

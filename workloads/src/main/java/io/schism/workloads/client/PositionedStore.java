@@ -1,5 +1,6 @@
 package io.schism.workloads.client;
 
+import io.schism.checkers.replay.Keys;
 import io.schism.checkers.replay.StoreAnswer;
 import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest;
@@ -20,7 +21,9 @@ public interface PositionedStore {
         /** Feeds from positions that the store has not reached yet. */
         FUTURE_FEEDS,
         /** Reads of old positions in transactions, although the store may have forgotten them. */
-        OLD_READS_IN_TRANSACTIONS
+        OLD_READS_IN_TRANSACTIONS,
+        /** Feeds of some keys only. */
+        NARROW_FEEDS
     }
 
     /** Answers any request but {@link StoreRequest.Changes}. One attempt. */
@@ -33,6 +36,11 @@ public interface PositionedStore {
 
     /** Begins to follow all changes from this position on. */
     Feed changes(long from);
+
+    /** The same for these keys alone, where {@link Extra#NARROW_FEEDS} are welcome. */
+    default Feed changes(long from, Keys keys) {
+        throw new StoreException(StoreException.Kind.INVALID_REQUEST, "this system cannot watch single keys", null);
+    }
 
     /** Changes as they come. Used by one thread; {@link #close} may come from another. */
     interface Feed extends AutoCloseable {

@@ -75,7 +75,7 @@ final class Conclusion implements Generator {
             }
             Changes asked = (Changes) StoreRequest.of(
                     operation.f(), history.get(history.pairOf(i)).value());
-            if (asked.from() <= known + 1) {
+            if (asked.keys() == null && asked.from() <= known + 1) {
                 known = Math.max(known, StoreAnswer.of(asked, operation.value()).position());
             }
         }
@@ -98,7 +98,7 @@ final class Conclusion implements Generator {
             int thread = telling.process() < 0 && telling.rest() <= context.time() ? freeThread(context, node) : -1;
             if (thread >= 0) {
                 Operation asking =
-                        context.invocation(thread, task(new Changes(telling.from(), telling.from() == 1, end, node)));
+                        context.invocation(thread, task(new Changes(telling.from(), false, end, node, null)));
                 return new Emit(
                         asking, with(node, new Telling(telling.from(), asking.process(), telling.failures(), 0)));
             }

@@ -7,6 +7,7 @@ import io.schism.checkers.replay.StoreAnswer.Decided;
 import io.schism.checkers.replay.StoreAnswer.Found;
 import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Changes;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,49 +33,60 @@ final class KnownState {
     /** By node: the position that is waited for ahead of all others. */
     final long[] ahead;
 
-    /** By node: when one of the threads that only read has last asked it. */
-    final long[] askedAt;
-
-    /** By node: the position that was known then. */
+    /** By node: the position that was known when the client that only reads last asked it. */
     final long[] askedFor;
     /** By node: the shared keys that were written on another one and are to be read there, a bit each. */
     final int[] unread;
 
-    final Seat[] seats;
-    /** By node: the leases that one thread keeps alive there. */
+    final ClientState[] clients;
+    /** By node: the leases that one client keeps alive there. */
     final Herd[] herds;
 
     /**
-     * What one thread is at.
+     * What one client is at.
      *
+     * @param thread through which it sends
      * @param asked what it has sent and has no answer to, or null
+     * @param sent when it sent its last request, in nanoseconds
      * @param lease its lease, or 0
      * @param granted when it got that, in nanoseconds
      * @param held the lock or leadership it has, or null
-     * @param rest not before this time
+     * @param watch how its watch of some keys goes on, or null
      */
-    record Seat(
+    record ClientState(
+            int thread,
             @Nullable StoreRequest asked,
+            long sent,
             long lease,
             long granted,
             @Nullable Acquired held,
-            long rest) {
-        static final Seat EMPTY = new Seat(null, 0, 0, null, 0);
-
-        Seat asking(StoreRequest request, long until) {
-            return new Seat(request, lease, granted, held, until);
+            @Nullable Changes watch) {
+        static ClientState on(int thread) {
+            return new ClientState(thread, null, Long.MIN_VALUE, 0, 0, null, null);
         }
 
-        Seat answered() {
-            return new Seat(null, lease, granted, held, rest);
+        ClientState movedTo(int other) {
+            return new ClientState(other, asked, sent, lease, granted, held, watch);
         }
 
-        Seat withLease(long id, long time) {
-            return new Seat(null, id, time, null, rest);
+        ClientState asking(StoreRequest request, long time) {
+            return new ClientState(thread, request, time, lease, granted, held, null);
         }
 
-        Seat holding(@Nullable Acquired won) {
-            return new Seat(null, lease, granted, won, rest);
+        ClientState answered() {
+            return holding(held);
+        }
+
+        ClientState withLease(long id, long time) {
+            return new ClientState(thread, null, sent, id, time, null, null);
+        }
+
+        ClientState holding(@Nullable Acquired won) {
+            return new ClientState(thread, null, sent, lease, granted, won, null);
+        }
+
+        ClientState watching(Changes next) {
+            return new ClientState(thread, null, sent, lease, granted, held, next);
         }
     }
 
@@ -111,18 +123,17 @@ final class KnownState {
         }
     }
 
-    KnownState(int threads, int nodes) {
+    KnownState(int count, int nodes) {
         newest = new Entry[KEYS];
         from = new long[nodes];
         ahead = new long[nodes];
-        askedAt = new long[nodes];
         askedFor = new long[nodes];
         unread = new int[nodes];
-        seats = new Seat[threads];
+        clients = new ClientState[count];
         herds = new Herd[nodes];
         Arrays.fill(herds, Herd.NONE);
         Arrays.fill(from, 1);
-        Arrays.fill(seats, Seat.EMPTY);
+        Arrays.setAll(clients, ClientState::on);
     }
 
     private KnownState(KnownState other) {
@@ -132,10 +143,9 @@ final class KnownState {
         from = other.from.clone();
         compacted = other.compacted;
         ahead = other.ahead.clone();
-        askedAt = other.askedAt.clone();
         askedFor = other.askedFor.clone();
         unread = other.unread.clone();
-        seats = other.seats.clone();
+        clients = other.clients.clone();
         herds = other.herds.clone();
     }
 
@@ -145,6 +155,16 @@ final class KnownState {
 
     static String key(int number) {
         return (number < 10 ? "k0" : "k") + number;
+    }
+
+    /** The client that sends through this thread, or -1. */
+    int clientOn(int thread) {
+        for (int client = 0; client < clients.length; client++) {
+            if (clients[client].thread() == thread) {
+                return client;
+            }
+        }
+        return -1;
     }
 
     /** Takes note of an answer. */

@@ -13,11 +13,11 @@ import io.schism.checkers.replay.StoreRequest.Order;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.PositionedStore.Extra;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -27,19 +27,19 @@ final class Requests {
     /** Four keys get two thirds of the requests, so that requests meet. */
     private static final int HOT = 4;
 
+    private static final int LONGEST_VALUE = 30_000;
+
     private static final Keys ALL = Keys.prefix("k");
 
     private final KnownState known;
     private final RandomGenerator random;
-    private final boolean leases;
-    private final Set<Extra> extras;
+    private final WorkloadOptions options;
     private final Sizes sizes;
 
-    Requests(KnownState known, RandomGenerator random, boolean leases, Set<Extra> extras, Sizes sizes) {
+    Requests(KnownState known, RandomGenerator random, WorkloadOptions options, Sizes sizes) {
         this.known = known;
         this.random = random;
-        this.leases = leases;
-        this.extras = extras;
+        this.options = options;
         this.sizes = sizes;
     }
 
@@ -85,6 +85,11 @@ final class Requests {
                 List.of(new Get(KnownState.key(key))));
     }
 
+    /** One key, or a few. */
+    Keys watched() {
+        return random.nextBoolean() ? Keys.one(KnownState.key(key())) : some(key());
+    }
+
     private int key() {
         return random.nextInt(3) > 0 ? random.nextInt(HOT) : random.nextInt(KnownState.KEYS);
     }
@@ -96,12 +101,14 @@ final class Requests {
 
     private Put put(int key) {
         int draw = random.nextInt(10);
-        return new Put(KnownState.key(key), "v" + known.values++, draw == 0 ? lease() : 0, draw > 7);
+        String value =
+                "v" + known.values++ + (random.nextInt(200) == 0 ? ".".repeat(Sizes.upTo(LONGEST_VALUE, random)) : "");
+        return new Put(KnownState.key(key), value, draw == 0 ? lease() : 0, draw > 7);
     }
 
     /** A lease that somebody has now, or none. */
     private long lease() {
-        return leases ? known.seats[random.nextInt(known.seats.length)].lease() : 0;
+        return options.leases() ? known.clients[random.nextInt(known.clients.length)].lease() : 0;
     }
 
     private StoreRequest get(int key) {
@@ -128,7 +135,7 @@ final class Requests {
 
     /** A read in a transaction. */
     private Get get(int key, int depth) {
-        return extras.contains(Extra.OLD_READS_IN_TRANSACTIONS) && depth == 0 && random.nextInt(3) == 0
+        return options.extras().contains(Extra.OLD_READS_IN_TRANSACTIONS) && depth == 0 && random.nextInt(3) == 0
                 ? new Get(Keys.one(KnownState.key(key)), earlier(), 0, null, Part.ENTRIES, false)
                 : plainGet(key);
     }

@@ -3,6 +3,7 @@ package io.schism.workloads.store;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * How much there is at once in a run. Limits in systems are often 10, 16, 100 or 128, so each run draws other sizes from its seed. Half of them are small,
@@ -24,7 +25,7 @@ record Sizes(int leases, int leaseSeconds, int keys, int steps) {
     }
 
     /** From 1 on; every doubling has the same chance. */
-    private static int upTo(int most, SplittableRandom random) {
+    static int upTo(int most, RandomGenerator random) {
         return (int) Math.round(Math.pow(most, random.nextDouble()));
     }
 

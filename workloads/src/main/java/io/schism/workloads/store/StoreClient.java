@@ -27,7 +27,8 @@ final class StoreClient implements Client {
 
     private final PositionedStore store;
     private volatile @Nullable Feed feed;
-    private long next;
+    /** The request that reads on from that feed. */
+    private @Nullable Changes next;
 
     StoreClient(PositionedStore store) {
         this.store = store;
@@ -63,18 +64,23 @@ final class StoreClient implements Client {
                 throw e;
             }
         }
-        next = position + 1;
+        next = new Changes(position + 1, false, request.until(), request.node(), request.keys());
+        if (request.anew()) {
+            closeFeed();
+        }
         return Outcome.ok(new Told(position, changes).json());
     }
 
     private Feed open(Changes request) {
         Feed open = feed;
-        if (open != null && (request.anew() || request.from() != next)) {
+        if (open != null && !request.equals(next)) {
             closeFeed();
             open = null;
         }
         if (open == null) {
-            open = store.changes(request.from());
+            open = request.keys() == null
+                    ? store.changes(request.from())
+                    : store.changes(request.from(), request.keys());
             feed = open;
         }
         return open;

@@ -4,7 +4,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreAnswer;
 import io.schism.checkers.replay.StoreAnswer.Acquired;
 import io.schism.checkers.replay.StoreAnswer.Leased;
-import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Changes;
@@ -17,22 +16,28 @@ import io.schism.checkers.replay.StoreRequest.Release;
 import io.schism.checkers.replay.StoreRequest.Renew;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.PositionedStore.Extra;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Task;
+import io.schism.workloads.store.KnownState.ClientState;
 import io.schism.workloads.store.KnownState.Herd;
-import io.schism.workloads.store.KnownState.Seat;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Every node has a thread that follows its changes, and another that has some of them told again. Where the store has leases, a thread of each node
- * keeps some alive, another changes leases, and a third waits for locks. Where it has none, some threads take turns to read, so that a node is still asked
- * while its writers wait. All others write, and read what was written on another node.
+ * Every node has a client that follows its changes, one that has some of them told again, and one that only reads, so that the node is still asked while
+ * its writers wait. Where the store has leases, a client of each node keeps some alive, another changes leases, and a third waits for locks. Where it can,
+ * two more watch a few keys. All others write, and read what was written on another node.
+ *
+ * <p>Many wrong answers come late, when a fault is over. So a client that has waited for a second does not give its request up. It leaves it to its thread,
+ * and goes on with a spare one. Three threads in four are spare ones.
  */
 final class StoreGenerator implements Generator {
     private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(100);
@@ -40,38 +45,45 @@ final class StoreGenerator implements Generator {
     /** When a lease was granted that is to be revoked now. */
     private static final long TO_REVOKE = -2 * LEASE_LIFE;
 
-    /** So many threads of a node take turns to read, at most one every {@link #PAUSE}. With the usual time-out, one is always free. */
-    private static final int ASKERS = 12;
+    /** After this time without an answer a client goes on with a spare thread. */
+    private static final long PATIENCE = TimeUnit.SECONDS.toNanos(1);
 
-    private static final int FIRST_ASKER = 4;
+    /** For so long there are compactions, and then for so long none: a watch that was away then has much to catch up with. */
+    private static final long COMPACTING = TimeUnit.SECONDS.toNanos(8);
+
+    /** A node has so many clients before it has spare threads. */
+    private static final int FEWEST_CLIENTS = 8;
 
     private static final String LOCK = "lock";
     private static final String ELECTION = "election";
 
+    private final WorkloadOptions options;
     private final int nodes;
-    private final boolean leases;
-    private final Set<Extra> extras;
     private final Sizes sizes;
     private final KnownState known;
 
-    StoreGenerator(int threads, int nodes, boolean leases, Set<Extra> extras, Sizes sizes) {
-        this(nodes, leases, extras, sizes, new KnownState(threads, nodes));
-        if (threads < 2) {
-            throw new IllegalArgumentException("concurrency (" + threads
-                    + ") must be at least 2: one process follows the changes that the others make");
-        }
+    StoreGenerator(WorkloadOptions options, Sizes sizes) {
+        this(options, sizes, new KnownState(clients(options.concurrency(), options.nodes()), options.nodes()));
     }
 
-    private StoreGenerator(int nodes, boolean leases, Set<Extra> extras, Sizes sizes, KnownState known) {
-        this.nodes = nodes;
-        this.leases = leases;
-        this.extras = extras;
+    private StoreGenerator(WorkloadOptions options, Sizes sizes, KnownState known) {
+        this.options = options;
+        this.nodes = options.nodes();
         this.sizes = sizes;
         this.known = known;
     }
 
+    private static int clients(int threads, int nodes) {
+        if (threads < 2) {
+            throw new IllegalArgumentException("concurrency (" + threads
+                    + ") must be at least 2: one process follows the changes that the others make");
+        }
+        return Math.min(threads, nodes * Math.max(FEWEST_CLIENTS, threads / nodes / 4));
+    }
+
     private enum Role {
         FOLLOWS,
+        WATCHES,
         USES,
         ASKS,
         CHANGES_LEASES,
@@ -81,79 +93,113 @@ final class StoreGenerator implements Generator {
         LOOKS_BACK
     }
 
-    private Role role(int thread) {
-        int threads = known.seats.length;
-        if (threads < 2 * nodes) {
-            return thread == 0 ? Role.FOLLOWS : Role.USES;
+    private Role role(int client) {
+        if (known.clients.length < 2 * nodes) {
+            return client == 0 ? Role.FOLLOWS : Role.USES;
         }
-        if (!leases && thread / nodes >= FIRST_ASKER && thread / nodes < FIRST_ASKER + ASKERS) {
-            return Role.ASKS;
-        }
-        return switch (thread / nodes) {
+        return switch (client / nodes) {
             case 0 -> Role.FOLLOWS;
-            case 2 -> leases ? Role.CHANGES_LEASES : Role.LOOKS_BACK;
-            case 4 -> leases ? Role.LOCKS : Role.USES;
-            case 5 -> leases ? Role.KEEPS_LEASES : Role.USES;
-            case 6 -> extras.contains(Extra.FUTURE_FEEDS) ? Role.LOOKS_AHEAD : Role.USES;
-            case 7 -> leases ? Role.LOOKS_BACK : Role.USES;
+            case 2 -> options.leases() ? Role.CHANGES_LEASES : Role.LOOKS_BACK;
+            case 4 -> options.leases() ? Role.LOCKS : Role.ASKS;
+            case 5 -> options.leases() ? Role.KEEPS_LEASES : Role.USES;
+            case 6 -> options.extras().contains(Extra.FUTURE_FEEDS) ? Role.LOOKS_AHEAD : Role.USES;
+            case 7 -> options.leases() ? Role.LOOKS_BACK : Role.USES;
+            case 8 -> options.leases() ? Role.ASKS : Role.USES;
+            case 9, 10 -> options.extras().contains(Extra.NARROW_FEEDS) ? Role.WATCHES : Role.USES;
             default -> Role.USES;
         };
     }
 
     @Override
     public Next next(Context context) {
-        int some = context.someFreeThread();
-        for (int i = 0; some >= 0 && i < context.threads(); i++) {
-            int thread = context.firstThread() + (some - context.firstThread() + i) % context.threads();
-            if (context.isFree(thread) && due(thread, context.time())) {
-                return emit(context, thread);
+        int first = context.reseeded().choose(known.clients.length);
+        for (int i = 0; i < known.clients.length; i++) {
+            int client = (first + i) % known.clients.length;
+            ClientState state = known.clients[client];
+            if (state.asked() == null && context.isFree(state.thread()) && due(client, context.time())) {
+                return emit(context, client);
+            }
+            int spare = impatient(client, context.time()) ? spareThread(context, client % nodes) : -1;
+            if (spare >= 0) {
+                KnownState after = known.copy();
+                after.clients[client] = state.movedTo(spare);
+                unanswered(after, client, Objects.requireNonNull(state.asked()), Operation.Type.INFO, false);
+                return new StoreGenerator(options, sizes, after).next(context);
             }
         }
         return new Pending(this);
     }
 
-    /** A node is asked again only when the store has moved on. So a cluster that is too busy gets no more to do. */
-    private boolean due(int thread, long time) {
-        if (role(thread) != Role.ASKS) {
-            return known.seats[thread].rest() <= time;
-        }
-        return known.askedAt[thread % nodes] + PAUSE <= time && known.askedFor[thread % nodes] < known.position;
+    private boolean due(int client, long time) {
+        ClientState state = known.clients[client];
+        long sent = state.sent();
+        return switch (role(client)) {
+            // A node is asked again only when the store has moved on. So a cluster that is too busy gets no more to do.
+            case ASKS -> sent + PAUSE <= time && known.askedFor[client % nodes] < known.position;
+            case CHANGES_LEASES, WATCHES, LOOKS_AHEAD -> sent + PAUSE <= time;
+            case KEEPS_LEASES ->
+                sent + Math.min(PAUSE, TimeUnit.SECONDS.toNanos(sizes.leaseSeconds()) / 3 / herd()) <= time;
+            // Nobody releases a lock after the end. To wait for it then would look like an outage.
+            case LOCKS ->
+                time + PATIENCE < options.timeLimit().toNanos() || state.held() != null || state.granted() == TO_REVOKE;
+            case LOOKS_BACK -> sent + 3 * PAUSE <= time;
+            default -> true;
+        };
     }
 
-    private static Get ask(KnownState after, int node, long time) {
-        after.askedAt[node] = time;
+    /** Watches stay with their threads, which keep them open. */
+    private boolean impatient(int client, long time) {
+        ClientState state = known.clients[client];
+        return state.asked() != null
+                && !(state.asked() instanceof Changes)
+                && (role(client) == Role.ASKS ? due(client, time) : state.sent() + PATIENCE <= time);
+    }
+
+    /** A free thread of this node that no client has, or -1. */
+    private int spareThread(Context context, int node) {
+        for (int thread = node; thread < context.threads(); thread += nodes) {
+            if (context.isFree(thread) && known.clientOn(thread) < 0) {
+                return thread;
+            }
+        }
+        return -1;
+    }
+
+    private Next emit(Context context, int client) {
+        KnownState after = known.copy();
+        RandomGenerator random = context.random();
+        int node = client % nodes;
+        StoreRequest request =
+                switch (role(client)) {
+                    case FOLLOWS -> new Changes(after.from[node], false);
+                    case WATCHES -> watch(after, client, random);
+                    case LOOKS_AHEAD -> lookAhead(after, node, random);
+                    case LOOKS_BACK -> lookBack(after, context.time(), random);
+                    case CHANGES_LEASES -> changeLease(after, client, context.time(), random);
+                    case KEEPS_LEASES -> keepLeases(after, node);
+                    case LOCKS -> lockWork(after, client, context.time(), random);
+                    case ASKS -> ask(after, node);
+                    case USES -> use(after, node, random);
+                };
+        after.clients[client] = after.clients[client].asking(request, context.time());
+        return new Emit(
+                context.invocation(after.clients[client].thread(), Task.of(request.f(), request.json())),
+                new StoreGenerator(options, sizes, after));
+    }
+
+    private static Get ask(KnownState after, int node) {
         after.askedFor[node] = after.position;
         return new Get(KnownState.key(0));
     }
 
-    private Next emit(Context context, int thread) {
-        KnownState after = known.copy();
-        RandomGenerator random = context.random();
-        Role role = role(thread);
-        StoreRequest request =
-                switch (role) {
-                    case FOLLOWS -> new Changes(after.from[thread % nodes], false);
-                    case LOOKS_AHEAD -> lookAhead(after, thread % nodes, random);
-                    case LOOKS_BACK -> lookBack(after, random);
-                    case CHANGES_LEASES -> changeLease(after, thread, context.time(), random);
-                    case KEEPS_LEASES -> keepLeases(after, thread % nodes);
-                    case LOCKS -> lockWork(after, thread, context.time(), random);
-                    case ASKS -> ask(after, thread % nodes, context.time());
-                    case USES -> use(after, thread % nodes, random);
-                };
-        after.seats[thread] = after.seats[thread].asking(request, context.time() + rest(role));
-        return new Emit(
-                context.invocation(thread, Task.of(request.f(), request.json())),
-                new StoreGenerator(nodes, leases, extras, sizes, after));
-    }
-
-    private long rest(Role role) {
-        return switch (role) {
-            case CHANGES_LEASES -> PAUSE;
-            case KEEPS_LEASES -> Math.min(PAUSE, TimeUnit.SECONDS.toNanos(sizes.leaseSeconds()) / 3 / herd());
-            case LOOKS_BACK -> 3 * PAUSE;
-            default -> 0;
-        };
+    /** Reads on, or now and then begins to watch other keys, from a position that this node has reached. */
+    private Changes watch(KnownState after, int client, RandomGenerator random) {
+        Changes next = after.clients[client].watch();
+        return next != null && random.nextInt(20) > 0
+                ? next
+                : new Changes(
+                        Math.max(1 + after.compacted, after.from[client % nodes] - 1 - random.nextInt(50)),
+                        new Requests(after, random, options, sizes).watched());
     }
 
     /** How many leases are kept alive through each node. */
@@ -166,7 +212,11 @@ final class StoreGenerator implements Generator {
         if (herd.fresh() != 0) {
             return new Put("held" + node + "." + herd.fresh(), "v" + after.values++, herd.fresh(), false);
         }
-        return herd.leases().length < herd() ? new Grant(sizes.leaseSeconds()) : new Renew(herd.leases()[herd.next()]);
+        int kept = herd.leases().length;
+        // Some are longer, so that they cannot run out by themselves while a leader is elected.
+        return kept < herd()
+                ? new Grant(sizes.leaseSeconds() + (node + kept) % 2 * 4L)
+                : new Renew(herd.leases()[herd.next()]);
     }
 
     /**
@@ -185,9 +235,9 @@ final class StoreGenerator implements Generator {
     }
 
     /** Has changes told again that were told before: recent ones, or all since the last compaction. Compacts now and then. */
-    private StoreRequest lookBack(KnownState after, RandomGenerator random) {
-        if (extras.contains(Extra.COMPACTION) && random.nextInt(6) == 0) {
-            return new Requests(after, random, leases, extras, sizes).compact();
+    private StoreRequest lookBack(KnownState after, long time, RandomGenerator random) {
+        if (options.extras().contains(Extra.COMPACTION) && time / COMPACTING % 2 == 0 && random.nextInt(6) == 0) {
+            return new Requests(after, random, options, sizes).compact();
         }
         boolean all = after.compacted > 0 && random.nextBoolean();
         return new Changes(
@@ -196,15 +246,14 @@ final class StoreGenerator implements Generator {
 
     /** Changes from a position that will come, and when it has come, from another one. */
     private static Changes lookAhead(KnownState after, int node, RandomGenerator random) {
-        boolean anew = after.ahead[node] <= after.position;
-        if (anew) {
+        if (after.ahead[node] <= after.position) {
             after.ahead[node] = after.position + 1 + random.nextInt(2_000);
         }
-        return new Changes(after.ahead[node], anew);
+        return new Changes(after.ahead[node], false);
     }
 
     private StoreRequest use(KnownState after, int node, RandomGenerator random) {
-        Requests requests = new Requests(after, random, leases, extras, sizes);
+        Requests requests = new Requests(after, random, options, sizes);
         int unread = after.unread[node];
         // Some write anyway. Otherwise the fastest node would do all writes, and the others all reads.
         if (unread == 0 || random.nextInt(5) == 0) {
@@ -215,42 +264,48 @@ final class StoreGenerator implements Generator {
         return requests.read(key);
     }
 
-    /** Keeps one lease alive, lets the next run out, revokes the third, with a few keys under each. */
-    private static StoreRequest changeLease(KnownState after, int thread, long time, RandomGenerator random) {
-        Seat seat = after.seats[thread];
-        long age = time - seat.granted();
-        int style = (int) (seat.lease() % 3);
-        if (seat.lease() == 0 || (style == 1 && age > LEASE_LIFE / 5)) {
+    /** Keeps one lease alive, lets the next run out, revokes the third, with keys under each. */
+    private static StoreRequest changeLease(KnownState after, int client, long time, RandomGenerator random) {
+        ClientState state = after.clients[client];
+        long age = time - state.granted();
+        int style = (int) (state.lease() % 3);
+        if (state.lease() == 0 || (style == 1 && age > LEASE_LIFE / 5)) {
             return new Grant(random.nextBoolean() ? 2 : 8); // the one before runs out
         }
         if (age > (style == 0 ? LEASE_LIFE : LEASE_LIFE / 10)) {
-            return new Revoke(seat.lease());
+            return new Revoke(state.lease());
         }
-        return useLease(after, thread, random);
+        return useLease(after, state.lease(), random);
     }
 
-    private static StoreRequest useLease(KnownState after, int thread, RandomGenerator random) {
-        long lease = after.seats[thread].lease();
-        return random.nextInt(4) == 0
-                ? new Put("lease" + thread + "." + random.nextInt(4), "v" + after.values++, lease, false)
-                : new Renew(lease);
+    /** All leases share their keys, so keys move from one to another. */
+    private static StoreRequest useLease(KnownState after, long lease, RandomGenerator random) {
+        if (random.nextInt(3) > 0) {
+            return new Renew(lease);
+        }
+        int first = random.nextInt(8);
+        List<StoreRequest> puts = new ArrayList<>();
+        for (int key = first + (random.nextInt(8) == 0 ? Sizes.upTo(100, random) : 1); key > first; key--) {
+            puts.add(new Put("lease" + key, "v" + after.values++, lease, false));
+        }
+        return puts.size() == 1 ? puts.get(0) : new Txn(List.of(), puts);
     }
 
-    private static StoreRequest lockWork(KnownState after, int thread, long time, RandomGenerator random) {
-        Seat seat = after.seats[thread];
-        Acquired held = seat.held();
-        if (seat.lease() == 0) {
+    private static StoreRequest lockWork(KnownState after, int client, long time, RandomGenerator random) {
+        ClientState state = after.clients[client];
+        Acquired held = state.held();
+        if (state.lease() == 0) {
             return new Grant(10);
         }
         if (held != null) {
             boolean election = held.key().startsWith(ELECTION);
-            return new Release(election, election ? ELECTION : LOCK, held.key(), held.created(), seat.lease());
+            return new Release(election, election ? ELECTION : LOCK, held.key(), held.created(), state.lease());
         }
-        if (time - seat.granted() > LEASE_LIFE) {
-            return new Revoke(seat.lease());
+        if (time - state.granted() > LEASE_LIFE) {
+            return new Revoke(state.lease());
         }
         boolean election = random.nextInt(4) == 0;
-        return new Acquire(election, election ? ELECTION : LOCK, seat.lease(), election ? "v" + after.values++ : "");
+        return new Acquire(election, election ? ELECTION : LOCK, state.lease(), election ? "v" + after.values++ : "");
     }
 
     @Override
@@ -258,59 +313,65 @@ final class StoreGenerator implements Generator {
         if (event.type() == Operation.Type.INVOKE) {
             return this;
         }
-        int thread = context.threadOf(event.process());
-        StoreRequest asked = known.seats[thread].asked();
+        int client = known.clientOn(context.threadOf(event.process()));
+        StoreRequest asked = client < 0 ? null : known.clients[client].asked();
         if (asked == null) {
-            return this;
+            return this; // a late answer is for the checker alone
         }
         KnownState after = known.copy();
         if (event.type() == Operation.Type.OK) {
-            answered(after, thread, asked, StoreAnswer.of(asked, event.value()), context.time());
+            answered(after, client, asked, StoreAnswer.of(asked, event.value()), context.time());
         } else {
-            unanswered(after, thread, asked, event);
-            if (role(thread) == Role.FOLLOWS && Outcome.failedWith(StoreException.Kind.COMPACTED, event)) {
+            unanswered(after, client, asked, event.type(), Outcome.failedWith(StoreException.Kind.NOT_FOUND, event));
+            if (role(client) == Role.FOLLOWS && Outcome.failedWith(StoreException.Kind.COMPACTED, event)) {
                 // Another node has told what this one has forgotten.
-                after.from[thread % nodes] = after.told() + 1;
+                after.from[client % nodes] = after.told() + 1;
             }
         }
-        if (role(thread) == Role.KEEPS_LEASES) {
-            int node = thread % nodes;
-            after.herds[node] = kept(after.herds[node], asked, event.type(), after.seats[thread].lease());
-        }
-        wasWritten(after, thread % nodes, asked);
-        return new StoreGenerator(nodes, leases, extras, sizes, after);
+        return new StoreGenerator(options, sizes, after);
     }
 
-    private void answered(KnownState after, int thread, StoreRequest asked, StoreAnswer answer, long time) {
+    private void answered(KnownState after, int client, StoreRequest asked, StoreAnswer answer, long time) {
         after.learn(answer);
-        Seat seat = after.seats[thread];
-        after.seats[thread] = seat.answered();
-        if (answer instanceof Told told && role(thread) == Role.FOLLOWS) {
-            after.from[thread % nodes] = Math.max(after.from[thread % nodes], told.position() + 1);
+        ClientState state = after.clients[client];
+        after.clients[client] = state.answered();
+        if (role(client) == Role.FOLLOWS) {
+            after.from[client % nodes] = Math.max(after.from[client % nodes], answer.position() + 1);
+        } else if (asked instanceof Changes changes && changes.keys() != null) {
+            after.clients[client] = state.watching(new Changes(answer.position() + 1, changes.keys()));
         } else if (answer instanceof Leased leased && asked instanceof Grant) {
-            after.seats[thread] = seat.withLease(leased.lease(), time);
+            after.clients[client] = state.withLease(leased.lease(), time);
         } else if (answer instanceof Acquired acquired) {
-            after.seats[thread] = seat.holding(acquired);
+            after.clients[client] = state.holding(acquired);
         } else if (asked instanceof Release) {
-            after.seats[thread] = seat.holding(null);
+            after.clients[client] = state.holding(null);
         } else if (asked instanceof Revoke) {
-            after.seats[thread] = seat.withLease(0, time);
+            after.clients[client] = state.withLease(0, time);
         } else if (asked instanceof Compact compact) {
             after.compacted = Math.max(after.compacted, compact.at());
         }
+        ended(after, client, asked, Operation.Type.OK);
     }
 
     /**
      * What became of a lock or of its place in the queue is not known, and nobody else would get it until its lease runs out. So the lease is
      * revoked, and that is tried again until the lease is gone.
      */
-    private static void unanswered(KnownState after, int thread, StoreRequest asked, Operation event) {
-        boolean gone = Outcome.failedWith(StoreException.Kind.NOT_FOUND, event)
-                || (asked instanceof Renew && event.type() == Operation.Type.FAIL);
+    private void unanswered(KnownState after, int client, StoreRequest asked, Operation.Type end, boolean notFound) {
+        boolean gone = notFound || (asked instanceof Renew && end == Operation.Type.FAIL);
         boolean inDoubt = asked instanceof Acquire || asked instanceof Release || asked instanceof Revoke;
-        Seat seat = after.seats[thread];
-        after.seats[thread] =
-                gone ? seat.withLease(0, 0) : inDoubt ? seat.withLease(seat.lease(), TO_REVOKE) : seat.answered();
+        ClientState state = after.clients[client];
+        after.clients[client] =
+                gone ? state.withLease(0, 0) : inDoubt ? state.withLease(state.lease(), TO_REVOKE) : state.answered();
+        ended(after, client, asked, end);
+    }
+
+    private void ended(KnownState after, int client, StoreRequest asked, Operation.Type end) {
+        int node = client % nodes;
+        if (role(client) == Role.KEEPS_LEASES) {
+            after.herds[node] = kept(after.herds[node], asked, end, after.clients[client].lease());
+        }
+        wasWritten(after, node, asked);
     }
 
     /** Has the keys that a request wrote read on the other nodes, whether or not it was answered; on the same one where nobody uses another. */
@@ -323,9 +384,9 @@ final class StoreGenerator implements Generator {
         }
     }
 
-    /** Whether all threads that read keys talk to the same node. */
+    /** Whether all clients that read keys talk to the same node. */
     private boolean alone() {
-        return nodes == 1 || known.seats.length == 2;
+        return nodes == 1 || known.clients.length == 2;
     }
 
     private static int written(StoreRequest request) {

@@ -10,6 +10,7 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.PositionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.generate.Generator;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -26,14 +27,15 @@ public final class StoreWorkload implements SessionWorkload {
                 "send all kinds of requests, as fast as possible",
                 "every answer matches the state of the store at the revision of the answer",
                 "Puts, deletions, reads of keys and ranges, also at old revisions, nested transactions; if the system has them, leases, locks and elections."
-                        + " With etcd also compactions, watches from future revisions and progress requests, unless these show a"
+                        + " With etcd also watches of single keys, compactions, watches from future revisions and progress requests, unless these show a"
                         + " [known bug](../store.md) of the tested version. A few keys get most requests, and what was written on one node is read on the others."
                         + " With --env local, one node after the other hears the others 30 to 250 ms later, so that old answers show. Watches on every node record all changes."
+                        + " A client that has waited for a second goes on with a spare process, so late answers are judged too; three processes in four are spare ones."
                         + " The checker replays them and compares every answer with the state at its revision",
                 "most bugs of a store, often within seconds: stale and wrong reads, lost, duplicated and partial writes, wrong comparisons, missing events, leases"
                         + " that end early, locks with two owners",
                 "leases that last too long, and how old a serializable read is",
-                "users and roles, large values");
+                "users and roles, values of more than 30 kB, comparisons of ranges");
     }
 
     @Override
@@ -54,7 +56,13 @@ public final class StoreWorkload implements SessionWorkload {
 
     @Override
     public int usualProcesses() {
-        return 16;
+        return 32;
+    }
+
+    /** Longer than an aimed fault, so that answers are seen which come only when it is over. */
+    @Override
+    public Duration usualCallTimeout() {
+        return Duration.ofSeconds(4);
     }
 
     @Override
@@ -69,8 +77,7 @@ public final class StoreWorkload implements SessionWorkload {
 
     @Override
     public Generator generator(WorkloadOptions options) {
-        return new StoreGenerator(
-                options.concurrency(), options.nodes(), options.leases(), options.extras(), Sizes.of(options.seed()));
+        return new StoreGenerator(options, Sizes.of(options.seed()));
     }
 
     @Override

@@ -25,6 +25,8 @@ public enum Bug {
     RENEWALS_LOST,
     /** Watches are not told of every tenth change. */
     EVENTS_LOST,
+    /** The same, but only watches of a single key. */
+    EVENTS_OF_ONE_KEY_LOST,
     /** Watches are told of every tenth change twice. */
     EVENTS_TWICE,
     /** A watch that is asked for its progress says that it has seen everything, and tells of the changes afterwards. */

@@ -98,12 +98,13 @@ final class MemoryPositions implements Keyspace {
         changes.add(change);
     }
 
-    private Told told(long from) {
+    private Told told(long from, Keys keys) {
         List<Entry> told = new ArrayList<>();
         for (int i = 0; i < log.size(); i++) {
             Entry change = log.get(i);
             boolean unlucky = i % EVERY == EVERY - 1 && from > 1;
-            if (change.modified() >= from && !(unlucky && bug == Bug.EVENTS_LOST)) {
+            boolean lost = bug == Bug.EVENTS_LOST || (bug == Bug.EVENTS_OF_ONE_KEY_LOST && keys.end() == null);
+            if (change.modified() >= from && keys.contains(change.key()) && !(unlucky && lost)) {
                 told.add(change);
             }
         }
@@ -120,12 +121,17 @@ final class MemoryPositions implements Keyspace {
 
             @Override
             public Feed changes(long from) {
+                return changes(from, new Keys("!", "~"));
+            }
+
+            @Override
+            public Feed changes(long from, Keys keys) {
                 return new Feed() {
                     private long next = from;
 
                     @Override
                     public Optional<Told> next(Duration within) {
-                        Told told = cluster.call(() -> told(next));
+                        Told told = cluster.call(() -> told(next, keys));
                         boolean more = told.position() >= next;
                         next = Math.max(next, told.position() + 1);
                         return more ? Optional.of(told) : Optional.empty();

@@ -44,7 +44,7 @@ class ConclusionTest {
                 changes(Operation.Type.INVOKE, "from", 8),
                 changes(Operation.Type.OK, "at", 9)));
         Generator written = after(new Conclusion(1, before), 0, Outcome.ok(Map.of("at", 12L)));
-        assertThat(asks(written, SECOND)).isEqualTo(Map.of("from", 1L, "anew", true, "until", 12L));
+        assertThat(asks(written, SECOND)).isEqualTo(Map.of("from", 1L, "until", 12L));
 
         // When the node has forgotten the first ones, or does not answer
         Generator forgotten =
@@ -53,6 +53,6 @@ class ConclusionTest {
 
         // Then it is asked for those that nobody has told yet, or for all again
         assertThat(asks(forgotten, 2 * SECOND)).isEqualTo(Map.of("from", 7L, "until", 12L));
-        assertThat(asks(silent, 2 * SECOND)).isEqualTo(Map.of("from", 1L, "anew", true, "until", 12L));
+        assertThat(asks(silent, 2 * SECOND)).isEqualTo(Map.of("from", 1L, "until", 12L));
     }
 }

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreAnswer.Leased;
+import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generator.Emit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -21,14 +21,17 @@ class StoreGeneratorTest {
     /** And the sixth keeps leases alive. */
     private static final int KEEPS = 5;
 
+    /** Without leases, the fifth only reads. */
+    private static final int ASKS = 4;
+
+    private static final int USES = 1;
+    private static final long SECOND = 1_000_000_000;
+
     @Test
     void revokesTheLeaseOfALockThatWasNotAnswered() {
-        Context context = Context.of(8, 1);
-        for (int thread = 0; thread < 8; thread++) {
-            context = thread == LOCKS ? context : context.invoked(thread);
-        }
+        Context context = only(LOCKS, 8);
 
-        Emit grant = (Emit) new StoreGenerator(8, 1, true, Set.of(), Sizes.of(1)).next(context);
+        Emit grant = (Emit) new StoreGenerator(options(8, true), Sizes.of(1)).next(context);
         Emit lock = next(grant, Operation.Type.OK, new Leased(1, 7, 10, 0).json(), context);
         Emit revoke = next(lock, Operation.Type.INFO, null, context);
         Emit again = next(revoke, Operation.Type.INFO, null, context);
@@ -41,11 +44,8 @@ class StoreGeneratorTest {
 
     @Test
     void keepsAsManyLeasesAliveAsTheRunHasDrawn() {
-        Context context = Context.of(8, 1);
-        for (int thread = 0; thread < 8; thread++) {
-            context = thread == KEEPS ? context : context.invoked(thread);
-        }
-        Emit sent = (Emit) new StoreGenerator(8, 1, true, Set.of(), new Sizes(3, 2, 12, 4)).next(context);
+        Context context = only(KEEPS, 8);
+        Emit sent = (Emit) new StoreGenerator(options(8, true), new Sizes(3, 2, 12, 4)).next(context);
         List<String> asked = new ArrayList<>();
         for (long lease = 1; lease <= 10; lease++) {
             asked.add(sent.operation().f() + " " + sent.operation().value());
@@ -61,7 +61,7 @@ class StoreGeneratorTest {
                 .containsExactly(
                         "grant {seconds=2}",
                         "put {key=held0.1, value=v0, lease=1}",
-                        "grant {seconds=2}",
+                        "grant {seconds=6}",
                         "put {key=held0.3, value=v1, lease=3}",
                         "grant {seconds=2}",
                         "put {key=held0.5, value=v2, lease=5}",
@@ -72,27 +72,68 @@ class StoreGeneratorTest {
     }
 
     @Test
-    void aNodeIsStillAskedWhileItsWritersWait() {
-        Context follower = Context.of(16, 1);
-        for (int thread = 0; thread < 16; thread++) {
-            follower = thread == 0 ? follower : follower.invoked(thread);
-        }
-        Context others =
-                Context.of(16, 1).invoked(0).invoked(1).invoked(2).invoked(3).at(1_000_000_000);
-        Emit changes = (Emit) new StoreGenerator(16, 1, false, Set.of(), Sizes.of(1)).next(follower);
+    void waitsForNoLockAtTheEnd() {
+        Context context = only(LOCKS, 8);
 
-        Emit read = next(changes, Operation.Type.OK, Map.of("at", 7L), others);
+        assertThat(new StoreGenerator(options(8, true), Sizes.of(1)).next(context.at(30 * SECOND - 1)))
+                .isNotInstanceOf(Emit.class);
+    }
+
+    @Test
+    void aNodeIsStillAskedWhileItsWritersWait() {
+        Emit changes = (Emit) new StoreGenerator(options(8, false), Sizes.of(1)).next(only(0, 8));
+        Context asker = only(ASKS, 8).at(SECOND);
+
+        Emit read = next(changes, Operation.Type.OK, Map.of("at", 7L), asker);
+        Generator answered = read.rest().update(asker, completion(read, Operation.Type.FAIL, null));
 
         assertThat(read.operation().f()).isEqualTo("get");
-        assertThat(read.rest().next(others.at(2_000_000_000)))
+        assertThat(answered.next(asker.at(2 * SECOND)))
                 .as("the store has not moved on")
                 .isNotInstanceOf(Emit.class);
     }
 
+    @Test
+    void goesOnWithASpareThreadAndLeavesTheRequestOpen() {
+        Emit first = (Emit) new StoreGenerator(options(9, false), Sizes.of(1)).next(only(USES, 9));
+        Context spare = only(8, 9);
+
+        assertThat(first.rest().next(spare.at(SECOND - 1))).isNotInstanceOf(Emit.class);
+        Emit second = (Emit) first.rest().next(spare.at(SECOND));
+
+        assertThat(second.operation().process()).isEqualTo(8);
+        Context late = only(USES, 9).at(SECOND + 1);
+        assertThat(second.rest()
+                        .update(late, completion(first, Operation.Type.INFO, null))
+                        .next(late))
+                .as("the end of the first request is not taken for that of the second")
+                .isNotInstanceOf(Emit.class);
+    }
+
+    private static WorkloadOptions options(int threads, boolean leases) {
+        return WorkloadOptions.builder()
+                .nodes(1)
+                .concurrency(threads)
+                .leases(leases)
+                .build();
+    }
+
+    /** All other threads are busy. */
+    private static Context only(int free, int threads) {
+        Context context = Context.of(threads, 1);
+        for (int thread = 0; thread < threads; thread++) {
+            context = thread == free ? context : context.invoked(thread);
+        }
+        return context;
+    }
+
+    private static Operation completion(Emit asked, Operation.Type type, @Nullable Object value) {
+        return new Operation(
+                1, 1, asked.operation().process(), type, asked.operation().f(), null, value, null);
+    }
+
     private static Emit next(Emit asked, Operation.Type type, @Nullable Object value, Context context) {
-        Operation sent = asked.operation();
-        Operation answer = new Operation(1, 1, sent.process(), type, sent.f(), null, value, null);
-        Generator after = asked.rest().update(context, answer);
-        return (Emit) after.next(context);
+        return (Emit)
+                asked.rest().update(context, completion(asked, type, value)).next(context);
     }
 }

@@ -17,14 +17,18 @@ import org.junit.jupiter.api.Test;
 
 class StoreWorkloadTest {
     private static History play(Set<Extra> extras) {
+        return play(extras, Bug.NONE);
+    }
+
+    private static History play(Set<Extra> extras, Bug bug) {
         WorkloadOptions options = WorkloadOptions.builder()
                 .nodes(3)
-                .concurrency(24)
+                .concurrency(132)
                 .rate(1_000)
                 .extras(extras)
                 .timeLimit(Duration.ofSeconds(20))
                 .build();
-        return Rehearsal.play(new StoreWorkload(), options, MemoryCluster.with(Bug.NONE));
+        return Rehearsal.play(new StoreWorkload(), options, MemoryCluster.with(bug));
     }
 
     private static long count(History history, String f, String part) {
@@ -44,6 +48,15 @@ class StoreWorkloadTest {
         assertThat(count(all, "txn", "at=")).isPositive();
         assertThat(count(none, "compact", "")).isZero();
         assertThat(count(none, "txn", "at=")).isZero();
+    }
+
+    @Test
+    void convictsAStoreWhoseWatchesOfOneKeyLoseChanges() {
+        CheckResult result =
+                Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.EVENTS_OF_ONE_KEY_LOST));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.reason()).contains("a watch of k", "was told of no change");
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.schism.harness.environment.docker.image.Recipe;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
+import io.schism.workloads.Workload;
 import io.schism.workloads.catalog.Workloads;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -95,8 +96,13 @@ public interface SystemType {
     }
 
     /** How long clients of this workload wait for an answer when nobody says another time. */
-    default Duration usualCallTimeout(String workload, Map<String, String> settings) {
-        return Duration.ofSeconds(1);
+    default Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
+        return workload.usualCallTimeout();
+    }
+
+    /** Processes of this workload for each node when nobody says another number. */
+    default int usualProcesses(Workload workload) {
+        return workload.usualProcesses();
     }
 
     /** What the transactions of its clients are like under these settings. */

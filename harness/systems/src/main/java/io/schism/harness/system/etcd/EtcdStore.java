@@ -109,21 +109,11 @@ final class EtcdStore implements PositionedStore {
             LeaseGrantResponse response = channel.call(
                     LeaseGrpc.getLeaseGrantMethod(),
                     LeaseGrantRequest.newBuilder().setTTL(grant.seconds()).build());
-            return new Leased(
-                    response.getHeader().getRevision(),
-                    response.getID(),
-                    response.getTTL(),
-                    term(response.getHeader()),
-                    response.getHeader().getRaftTerm());
+            return leased(response.getHeader(), response.getID(), response.getTTL());
         }
         if (request instanceof Renew renew) {
             LeaseKeepAliveResponse response = leases.renew(renew.lease());
-            return new Leased(
-                    response.getHeader().getRevision(),
-                    response.getID(),
-                    response.getTTL(),
-                    term(response.getHeader()),
-                    response.getHeader().getRaftTerm());
+            return leased(response.getHeader(), response.getID(), response.getTTL());
         }
         if (request instanceof Revoke revoke) {
             return new Done(channel.call(
@@ -152,14 +142,24 @@ final class EtcdStore implements PositionedStore {
         throw new IllegalArgumentException(request + " is not for a call");
     }
 
-    /** Where every leader keeps to a renewal, the term does not matter. */
-    private long term(ResponseHeader header) {
-        return shown.contains(EtcdIssue.LEASES) ? 0 : header.getRaftTerm();
+    /** Where every leader keeps to a renewal, only a leader that was cut off matters. */
+    private Leased leased(ResponseHeader header, long lease, long seconds) {
+        long term = header.getRaftTerm();
+        return new Leased(header.getRevision(), lease, seconds, shown.contains(EtcdIssue.LEASES) ? 0 : term, term);
     }
 
     @Override
     public Feed changes(long from) {
-        WatchStream stream = WatchStream.open(channel, FIRST, TO_THE_END, from, false);
+        return feed(WatchStream.open(channel, FIRST, TO_THE_END, from, false));
+    }
+
+    @Override
+    public Feed changes(long from, Keys keys) {
+        ByteString end = keys.end() == null ? ByteString.EMPTY : Bytes.of(keys.end());
+        return feed(WatchStream.open(channel, Bytes.of(keys.first()), end, from, false));
+    }
+
+    private Feed feed(WatchStream stream) {
         boolean asks = shown.contains(EtcdIssue.PROGRESS);
         return new Feed() {
             private long asked = System.nanoTime();

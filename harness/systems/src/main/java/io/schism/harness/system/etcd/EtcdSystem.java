@@ -312,7 +312,10 @@ final class EtcdSystem implements TestedSystem {
         if (apiServer.isPresent()) {
             return Set.of(PositionedStore.Extra.PROGRESS); // they work around old versions, and compact by themselves
         }
-        return shown.stream().flatMap(issue -> issue.extra().stream()).collect(Collectors.toSet());
+        return Stream.concat(
+                        Stream.of(PositionedStore.Extra.NARROW_FEEDS),
+                        shown.stream().flatMap(issue -> issue.extra().stream()))
+                .collect(Collectors.toSet());
     }
 
     @Override

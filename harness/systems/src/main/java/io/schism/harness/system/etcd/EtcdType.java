@@ -9,6 +9,8 @@ import io.schism.harness.system.SystemOptions;
 import io.schism.harness.system.SystemType;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.schedule.Parameter;
+import io.schism.workloads.Workload;
+import io.schism.workloads.store.StoreWorkload;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,10 +126,16 @@ public final class EtcdType implements SystemType {
 
     /** API servers wait up to three seconds for their caches, and then ask etcd. */
     @Override
-    public Duration usualCallTimeout(String workload, Map<String, String> settings) {
+    public Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
         return settings.getOrDefault(EtcdSettings.API_SERVER.name(), "").isEmpty()
                 ? SystemType.super.usualCallTimeout(workload, settings)
                 : Duration.ofSeconds(5);
+    }
+
+    /** etcd handles requests that come together as one batch, so more clients get more done in the same processor time. */
+    @Override
+    public int usualProcesses(Workload workload) {
+        return workload instanceof StoreWorkload ? 4 * workload.usualProcesses() : workload.usualProcesses();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.schism.harness.system.maelstrom.workload.ProtocolWorkloads;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.TransactionShape;
+import io.schism.workloads.Workload;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -118,10 +119,10 @@ public final class MaelstromType implements SystemType {
 
     /** As long as Maelstrom's clients. */
     @Override
-    public Duration usualCallTimeout(String workload, Map<String, String> settings) {
+    public Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
         Duration latency = Settings.of(settings(), settings).get(LATENCY);
         Duration ten = latency.multipliedBy(10);
-        Duration shortest = Duration.ofSeconds(workload.equals(ProtocolWorkloads.LIN_KV) ? 1 : 5);
+        Duration shortest = Duration.ofSeconds(workload.name().equals(ProtocolWorkloads.LIN_KV) ? 1 : 5);
         return ten.compareTo(shortest) > 0 ? ten : shortest;
     }
 
