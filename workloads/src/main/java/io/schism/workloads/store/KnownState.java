@@ -39,7 +39,7 @@ final class KnownState {
     final int[] unread;
 
     final ClientState[] clients;
-    /** By node: the leases that one client keeps alive there. */
+    /** By client: the leases that it keeps alive. */
     final Herd[] herds;
 
     /**
@@ -130,7 +130,7 @@ final class KnownState {
         askedFor = new long[nodes];
         unread = new int[nodes];
         clients = new ClientState[count];
-        herds = new Herd[nodes];
+        herds = new Herd[count];
         Arrays.fill(herds, Herd.NONE);
         Arrays.fill(from, 1);
         Arrays.setAll(clients, ClientState::on);

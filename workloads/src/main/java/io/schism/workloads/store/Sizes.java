@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * because small ones cost less and find most bugs.
  *
  * @param leases leases that are kept alive all the time, on all nodes together
- * @param leaseSeconds how long each of them lives without a renewal
+ * @param leaseSeconds how long a third of them lives without a renewal; the others are shorter or longer
  * @param keys keys that a read of everything returns at most
  * @param steps the longest transaction
  */

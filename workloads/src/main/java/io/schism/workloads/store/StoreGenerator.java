@@ -25,6 +25,7 @@ import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Task;
 import io.schism.workloads.store.KnownState.ClientState;
 import io.schism.workloads.store.KnownState.Herd;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +34,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Every node has a client that follows its changes, one that has some of them told again, and one that only reads, so that the node is still asked while
- * its writers wait. Where the store has leases, a client of each node keeps some alive, another changes leases, and a third waits for locks. Where it can,
+ * its writers wait. Where the store has leases, some clients of each node keep leases alive, one changes them, and one waits for locks. Where it can,
  * two more watch a few keys. All others write, and read what was written on another node.
  *
  * <p>Many wrong answers come late, when a fault is over. So a client that has waited for a second does not give its request up. It leaves it to its thread,
@@ -41,6 +42,7 @@ import java.util.random.RandomGenerator;
  */
 final class StoreGenerator implements Generator {
     private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final Duration SHORTEST_LEASE = Duration.ofSeconds(2);
     private static final long LEASE_LIFE = TimeUnit.SECONDS.toNanos(5);
     /** When a lease was granted that is to be revoked now. */
     private static final long TO_REVOKE = -2 * LEASE_LIFE;
@@ -101,7 +103,7 @@ final class StoreGenerator implements Generator {
             case 0 -> Role.FOLLOWS;
             case 2 -> options.leases() ? Role.CHANGES_LEASES : Role.LOOKS_BACK;
             case 4 -> options.leases() ? Role.LOCKS : Role.ASKS;
-            case 5 -> options.leases() ? Role.KEEPS_LEASES : Role.USES;
+            case 5, 11, 12, 13 -> options.leases() ? Role.KEEPS_LEASES : Role.USES;
             case 6 -> options.extras().contains(Extra.FUTURE_FEEDS) ? Role.LOOKS_AHEAD : Role.USES;
             case 7 -> options.leases() ? Role.LOOKS_BACK : Role.USES;
             case 8 -> options.leases() ? Role.ASKS : Role.USES;
@@ -137,8 +139,7 @@ final class StoreGenerator implements Generator {
             // A node is asked again only when the store has moved on. So a cluster that is too busy gets no more to do.
             case ASKS -> sent + PAUSE <= time && known.askedFor[client % nodes] < known.position;
             case CHANGES_LEASES, WATCHES, LOOKS_AHEAD -> sent + PAUSE <= time;
-            case KEEPS_LEASES ->
-                sent + Math.min(PAUSE, TimeUnit.SECONDS.toNanos(sizes.leaseSeconds()) / 3 / herd()) <= time;
+            case KEEPS_LEASES -> sent + Math.min(PAUSE, SHORTEST_LEASE.toNanos() / 3 / herd()) <= time;
             // Nobody releases a lock after the end. To wait for it then would look like an outage.
             case LOCKS ->
                 time + PATIENCE < options.timeLimit().toNanos() || state.held() != null || state.granted() == TO_REVOKE;
@@ -176,7 +177,7 @@ final class StoreGenerator implements Generator {
                     case LOOKS_AHEAD -> lookAhead(after, node, random);
                     case LOOKS_BACK -> lookBack(after, context.time(), random);
                     case CHANGES_LEASES -> changeLease(after, client, context.time(), random);
-                    case KEEPS_LEASES -> keepLeases(after, node);
+                    case KEEPS_LEASES -> keepLeases(after, client);
                     case LOCKS -> lockWork(after, client, context.time(), random);
                     case ASKS -> ask(after, node);
                     case USES -> use(after, node, random);
@@ -202,20 +203,23 @@ final class StoreGenerator implements Generator {
                         new Requests(after, random, options, sizes).watched());
     }
 
-    /** How many leases are kept alive through each node. */
+    /** How many leases each of the clients keeps alive that do so. One alone would be too slow for hundreds. */
     private int herd() {
-        return Math.max(1, sizes.leases() / nodes);
+        return Math.max(1, sizes.leases() / nodes / (known.clients.length >= 14 * nodes ? 4 : 1));
     }
 
-    private StoreRequest keepLeases(KnownState after, int node) {
-        Herd herd = after.herds[node];
+    private StoreRequest keepLeases(KnownState after, int client) {
+        Herd herd = after.herds[client];
+        int node = client % nodes;
         if (herd.fresh() != 0) {
             return new Put("held" + node + "." + herd.fresh(), "v" + after.values++, herd.fresh(), false);
         }
         int kept = herd.leases().length;
-        // Some are longer, so that they cannot run out by themselves while a leader is elected.
+        // The short ones run out by the clock of a leader that is away. The long ones cannot run out while a leader is
+        // elected.
+        long[] seconds = {sizes.leaseSeconds(), sizes.leaseSeconds() + 4, SHORTEST_LEASE.toSeconds()};
         return kept < herd()
-                ? new Grant(sizes.leaseSeconds() + (node + kept) % 2 * 4L)
+                ? new Grant(seconds[(client / nodes + kept) % seconds.length])
                 : new Renew(herd.leases()[herd.next()]);
     }
 
@@ -367,11 +371,10 @@ final class StoreGenerator implements Generator {
     }
 
     private void ended(KnownState after, int client, StoreRequest asked, Operation.Type end) {
-        int node = client % nodes;
         if (role(client) == Role.KEEPS_LEASES) {
-            after.herds[node] = kept(after.herds[node], asked, end, after.clients[client].lease());
+            after.herds[client] = kept(after.herds[client], asked, end, after.clients[client].lease());
         }
-        wasWritten(after, node, asked);
+        wasWritten(after, client % nodes, asked);
     }
 
     /** Has the keys that a request wrote read on the other nodes, whether or not it was answered; on the same one where nobody uses another. */

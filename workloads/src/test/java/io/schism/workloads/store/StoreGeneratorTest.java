@@ -45,7 +45,7 @@ class StoreGeneratorTest {
     @Test
     void keepsAsManyLeasesAliveAsTheRunHasDrawn() {
         Context context = only(KEEPS, 8);
-        Emit sent = (Emit) new StoreGenerator(options(8, true), new Sizes(3, 2, 12, 4)).next(context);
+        Emit sent = (Emit) new StoreGenerator(options(8, true), new Sizes(3, 3, 12, 4)).next(context);
         List<String> asked = new ArrayList<>();
         for (long lease = 1; lease <= 10; lease++) {
             asked.add(sent.operation().f() + " " + sent.operation().value());
@@ -61,13 +61,13 @@ class StoreGeneratorTest {
                 .containsExactly(
                         "grant {seconds=2}",
                         "put {key=held0.1, value=v0, lease=1}",
-                        "grant {seconds=6}",
+                        "grant {seconds=3}",
                         "put {key=held0.3, value=v1, lease=3}",
-                        "grant {seconds=2}",
+                        "grant {seconds=7}",
                         "put {key=held0.5, value=v2, lease=5}",
                         "renew {lease=1}",
                         "renew {lease=3}",
-                        "grant {seconds=2}",
+                        "grant {seconds=7}",
                         "put {key=held0.9, value=v3, lease=9}");
     }
 
