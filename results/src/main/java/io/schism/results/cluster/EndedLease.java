@@ -87,7 +87,7 @@ final class EndedLease {
                 .filter(fault -> fault.healed() != null && fault.healed() < gone && gone < fault.healed() + AFTERMATH)
                 .filter(fault -> paused(old, fault) || cutOff(old, next, fault))
                 .filter(fault -> !outlasted(next, Math.max(old.span().to(), Objects.requireNonNull(fault.healed()))))
-                .findFirst()
+                .min(Comparator.comparing(fault -> paused(old, fault))) // where it was both, the cut counts
                 .map(fault -> new Cause(
                         paused(old, fault) ? Rule.LEASES_AFTER_PAUSE : Rule.LEASES_AFTER_PARTITION,
                         old.node() + " led term " + old.span().term()
