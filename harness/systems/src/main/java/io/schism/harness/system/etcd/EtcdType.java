@@ -100,6 +100,8 @@ public final class EtcdType implements SystemType {
                 - API servers answer many lists from their own caches, and repeat some requests. This can hide a mistake of etcd that
                   the workload finds without them, so run both.
                 - Objects with leases are not tested.
+                - Tried with kube-apiserver 1.34.3, one run of 30 s each: valid under cut links, killed and paused API servers, aimed
+                  faults and an upgrade from 3.6 to 3.7; invalid, as it must be, under `restore` and `restore:ahead`.
                 """.formatted(EtcdRelease.PUBLISHED);
     }
 
