@@ -140,6 +140,12 @@ abstract class ActiveDiskImpairment {
                 delay(nanos, caller);
             }
         }
+
+        /** A disk that ends no sync saves nothing by itself either. Otherwise a power failure could lose nothing. */
+        @Override
+        boolean writesBack() {
+            return stateOnly || nanos < TimeUnit.SECONDS.toNanos(DiskServer.WRITE_BACK_SECONDS);
+        }
     }
 
     /** Gives every write a time slot. Unused slots are lost. */

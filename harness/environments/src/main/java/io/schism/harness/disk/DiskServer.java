@@ -40,7 +40,7 @@ public final class DiskServer {
     public static final String STRANGERS = "strangers";
 
     /** How often Linux looks for changes that are old enough to be written back. Old enough is as long as this here, and 30 s in Linux. */
-    private static final long WRITE_BACK_SECONDS = 5;
+    static final long WRITE_BACK_SECONDS = 5;
 
     /** Only against waiting for ever: on a busy machine, a new JVM needs many seconds for its first mount. */
     private static final long MOUNT_SECONDS = 120;

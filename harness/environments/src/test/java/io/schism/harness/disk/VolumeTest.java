@@ -81,6 +81,18 @@ final class VolumeTest {
     }
 
     @Test
+    void writesNothingBackWhileNoSyncEnds() throws IOException {
+        write(volume.create("/f", 0600, false, ALIVE), "gone", 0);
+        volume.writeBack();
+        volume.impair(new DiskImpairment.SlowSync(Duration.ofMinutes(1)));
+        volume.writeBack();
+
+        volume.loseUnsynced();
+
+        assertThat(root.resolve("f")).isEmptyFile();
+    }
+
+    @Test
     void takesAFileOfAnOldNumberForANewOne() throws IOException {
         long old = volume.create("/a", 0600, false, ALIVE);
         write(old, "0123456789", 0);
