@@ -49,8 +49,7 @@ public final class Recognition {
         }
     }
 
-    /** The same for a run that is at hand. */
-    public static Explanation of(RunRecord run) {
+    static Explanation of(RunRecord run) {
         List<Optional<Cause>> causes = causes(run);
         String cause = causes.stream()
                 .flatMap(Optional::stream)

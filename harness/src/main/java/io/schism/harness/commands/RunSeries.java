@@ -17,6 +17,7 @@ import io.schism.results.RunInfo;
 import io.schism.results.night.NightRun.Explanation;
 import io.schism.results.report.ConsoleSummary;
 import io.schism.results.store.Json;
+import io.schism.results.store.RunStore;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.security.SecureRandom;
@@ -142,7 +143,9 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
     }
 
     private static Explanation explanation(RunOutcome outcome) {
-        return verdict(outcome) == Verdict.INVALID ? Recognition.of(outcome.record()) : Explanation.NONE;
+        return verdict(outcome) == Verdict.INVALID
+                ? Recognition.of(RunStore.open(outcome.directory()))
+                : Explanation.NONE;
     }
 
     /** Whoever sees a red run first wants to know whether it is news. */

@@ -69,9 +69,7 @@ record Contradiction(
                 boolean failing = details.get("failing") instanceof Number line
                         && line.longValue() == call.completion().index();
                 boolean position = details.get("position") instanceof Number at
-                        && call.completion().value() instanceof Map<?, ?> answer
-                        && answer.get("at") instanceof Number answered
-                        && answered.longValue() == at.longValue()
+                        && position(call) == at.longValue()
                         && reads(call.invocation());
                 if (failing || position) {
                     return call;
@@ -130,13 +128,23 @@ record Contradiction(
         return older.contains(wrong.completion().value());
     }
 
-    /** The last write of the contradiction that was acknowledged before the wrong answer was asked for. */
+    /** The last write of the contradiction that was acknowledged before the wrong answer was asked for, and is not part of it. */
     Optional<RecordedCall> newestWrite() {
         return calls.stream()
                 .filter(call -> call.outcome() == Operation.Type.OK
                         && Contradiction.end(call) <= wrong.invocation().time())
-                .filter(call -> Set.of("add", "write", "cas", "put", "txn")
+                .filter(call -> Set.of("add", "write", "cas", "put", "delete", "txn")
                         .contains(call.invocation().f()))
+                .filter(call -> position(call) == 0 || position(call) > position(wrong))
                 .max(Comparator.comparingLong(Contradiction::end));
+    }
+
+    /** Where the store answered a call; 0 when it does not say. */
+    private static long position(RecordedCall call) {
+        return call.completion() != null
+                        && call.completion().value() instanceof Map<?, ?> answer
+                        && answer.get("at") instanceof Number at
+                ? at.longValue()
+                : 0;
     }
 }

@@ -84,9 +84,8 @@ final class Roles {
     Optional<Reign> firstAfter(Span old) {
         return reigns().stream()
                 .filter(reign -> reign.span().term() > old.term()
-                        && !restores.during(
-                                Math.min(old.from(), reign.span().from()),
-                                Math.max(old.from(), reign.span().from())))
+                        && reign.span().from() >= old.from() // a cluster that has lost its log counts terms again
+                        && !restores.during(old.from(), reign.span().from()))
                 .findFirst();
     }
 

@@ -57,6 +57,29 @@ class CauseTest {
     }
 
     @Test
+    void takesNoEarlierLeaderForASuccessorWhereTermsWentBack() {
+        roles.add(role("n3", 1, Role.LEADER, 9));
+        roles.add(role("n3", 5, Role.LEADER, 8));
+        call(0, 0.1, 0.2, "read", 4L);
+        call(2, 21, 21.5, "read", 3L);
+
+        assertThat(cause("stale-read", Map.of(), Map.of())).isEmpty();
+    }
+
+    @Test
+    void namesTheDeposedLeaderAlthoughTheEvidenceShowsAWriteThatItHad() {
+        leadsAndIsReplaced(19.7, 22.5);
+        call(0, 10, 10.5, "put", Map.of("at", 7L));
+        call(2, 21, 21.5, "get", Map.of("at", 7L));
+        assertThat(cause("stale-read", Map.of(), Map.of())).contains("as leader of term 2");
+
+        operations.set(1, new Operation(1, nanos(10.5), 0, Type.OK, "put", 1L, Map.of("at", 8L), null));
+        assertThat(cause("stale-read", Map.of(), Map.of()))
+                .as("it lacked a write of its own time")
+                .isEmpty();
+    }
+
+    @Test
     void namesTheOldLeaderThatAFollowerAsked() {
         leadsAndIsReplaced(19.7, 22.5);
         staleReadOn(1);
@@ -110,14 +133,13 @@ class CauseTest {
                 .isEmpty();
     }
 
-    /** The restored cluster is in term 2 again, which n1's term 5 of before the restore did not replace. */
+    /** The restored cluster counts its terms anew, so n1's term 5 did not replace a term of before the restore. */
     @Test
     void blamesNoLeaderFromBeforeARestore() {
-        roles.add(role("n1", 3, Role.LEADER, 5));
-        roles.add(role("n1", 12, Role.FOLLOWER, 2));
-        roles.add(role("n3", 13, Role.LEADER, 2));
+        roles.add(role("n3", 3, Role.LEADER, 2));
+        roles.add(role("n1", 13, Role.LEADER, 5));
         staleReadOn(2);
-        assertThat(cause("nonlinearizable", STALE, Map.of())).contains("n1 led term 5 from 3.0 s");
+        assertThat(cause("nonlinearizable", STALE, Map.of())).contains("n1 led term 5 from 13.0 s");
 
         for (String phase : List.of("begun", "healed")) {
             operations.add(operation(Operation.NEMESIS, 12.5, Type.INFO, "restore", Map.of("id", 1L, "phase", phase)));
