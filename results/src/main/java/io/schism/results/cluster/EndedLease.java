@@ -91,11 +91,7 @@ final class EndedLease {
                 .map(fault -> new Cause(
                         paused(old, fault) ? Rule.LEASES_AFTER_PAUSE : Rule.LEASES_AFTER_PARTITION,
                         old.node() + " led term " + old.span().term()
-                                + (!paused(old, fault)
-                                        ? " and was cut off from "
-                                        : Roles.pauses(fault)
-                                                ? " and was paused from "
-                                                : " and waited for its disk from ")
+                                + " and " + absence(old, fault) + " from "
                                 + Facts.at(Facts.begun(fault)) + " to "
                                 + Facts.at(Objects.requireNonNull(fault.healed())) + ", " + next.node()
                                 + " led term " + next.span().term() + " from "
@@ -104,6 +100,13 @@ final class EndedLease {
                                 + TimeUnit.NANOSECONDS.toMillis(gone - Contradiction.end(renewal)) + " ms later, after "
                                 + old.node() + " had come back.",
                         Facts.begun(fault)));
+    }
+
+    private static String absence(Reign old, FaultWindow fault) {
+        if (!paused(old, fault)) {
+            return "was cut off";
+        }
+        return Roles.pauses(fault) ? "was paused" : "waited for its disk";
     }
 
     /** Whether the lease still had time by the clock of the old leader when that was back. Then something else has ended it. */
