@@ -1,5 +1,11 @@
 package io.schism.harness.system;
 
+import java.util.function.Predicate;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.CompletionService;
+import java.util.TreeMap;
+import java.util.Comparator;
+import java.util.Collections;
 import io.schism.nemesis.target.Node;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -22,15 +28,35 @@ public final class NodePoll {
      * ended, so each needs a deadline of its own.
      */
     public static <T> Map<Node, T> ask(List<Node> nodes, Function<Node, Optional<T>> question) {
+        return ask(nodes, question, answers -> false);
+    }
+
+    /**
+     * The node that is named most often in the answers. Returns as soon as a majority names the same, so a node that hangs delays nothing.
+     *
+     * @param named whom the answers so far name, once for each answer that names anybody
+     */
+    public static <T> Optional<Node> leader(
+            List<Node> nodes, Function<Node, Optional<T>> question, Function<Map<Node, T>, List<Node>> named) {
+        return mostNamed(named.apply(ask(nodes, question, answers -> {
+            List<Node> names = named.apply(answers);
+            return names.stream().anyMatch(name -> 2 * Collections.frequency(names, name) > nodes.size());
+        })));
+    }
+
+    private static <T> Map<Node, T> ask(
+            List<Node> nodes, Function<Node, Optional<T>> question, Predicate<Map<Node, T>> enough) {
         ExecutorService askers = Executors.newFixedThreadPool(nodes.size());
         try {
-            Map<Node, Future<Optional<T>>> pending = new LinkedHashMap<>();
-            nodes.forEach(node -> pending.put(node, askers.submit(() -> question.apply(node))));
-            Map<Node, T> answers = new LinkedHashMap<>();
-            for (Map.Entry<Node, Future<Optional<T>>> each : pending.entrySet()) {
-                answered(each.getValue()).ifPresent(answer -> answers.put(each.getKey(), answer));
+            CompletionService<Optional<Map.Entry<Node, T>>> ended = new ExecutorCompletionService<>(askers);
+            for (Node node : nodes) {
+                var unused = ended.submit(() -> question.apply(node).map(answer -> Map.entry(node, answer)));
             }
-            return answers;
+            Map<Node, T> answers = new TreeMap<>(Comparator.comparingInt(nodes::indexOf));
+            for (int left = nodes.size(); left > 0 && !enough.test(answers); left--) {
+                answered(ended.take()).ifPresent(answer -> answers.put(answer.getKey(), answer.getValue()));
+            }
+            return new LinkedHashMap<>(answers);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Map.of();
@@ -40,7 +66,7 @@ public final class NodePoll {
     }
 
     /** The node that is named most often; of equals the first by name. */
-    public static Optional<Node> mostNamed(Collection<Node> named) {
+    static Optional<Node> mostNamed(Collection<Node> named) {
         Map<Node, Long> counts =
                 named.stream().collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
         return counts.entrySet().stream()

@@ -2,6 +2,8 @@ package io.schism.harness.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import io.schism.nemesis.target.Node;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,41 @@ class NodePollTest {
         assertThat(NodePoll.mostNamed(List.of(N2, N1, N2))).contains(N2);
         assertThat(NodePoll.mostNamed(List.of(N3, N1))).contains(N1);
         assertThat(NodePoll.mostNamed(List.of())).isEmpty();
+    }
+
+    @Test
+    void aNodeThatHangsDoesNotDelayTheLeaderOfAMajority() {
+        Semaphore never = new Semaphore(0);
+        try {
+            assertThat(NodePoll.leader(
+                            List.of(N1, N2, N3),
+                            node -> {
+                                if (node.equals(N1)) {
+                                    never.acquireUninterruptibly();
+                                }
+                                return Optional.of(N1);
+                            },
+                            answers -> List.copyOf(answers.values())))
+                    .contains(N1);
+        } finally {
+            never.release();
+        }
+    }
+
+    @Test
+    void anOldLeaderThatAnswersFirstIsOutvoted() {
+        CompletableFuture<Node> afterTheOldOne = new CompletableFuture<>();
+
+        assertThat(NodePoll.leader(
+                        List.of(N1, N2, N3),
+                        node -> Optional.of(node.equals(N1) ? N1 : afterTheOldOne.join()),
+                        answers -> {
+                            if (answers.containsKey(N1)) {
+                                afterTheOldOne.complete(N2);
+                            }
+                            return List.copyOf(answers.values());
+                        }))
+                .contains(N2);
     }
 
     @Test

@@ -186,13 +186,17 @@ final class EtcdSystem implements TestedSystem {
     @Override
     public Optional<Node> leader(Environment environment, Duration deadline) {
         OperatorClient<PinnedChannel> operator = operator(environment);
-        Map<Node, StatusResponse> answers =
-                NodePoll.ask(environment.nodes(), node -> operator.answer(node, deadline, EtcdMembers::status));
+        return NodePoll.leader(
+                environment.nodes(), node -> operator.answer(node, deadline, EtcdMembers::status), this::leaders);
+    }
+
+    /** Members name their leader by its number, which only its own answer tells. */
+    private List<Node> leaders(Map<Node, StatusResponse> answers) {
         answers.forEach((node, status) -> members.put(status.getHeader().getMemberId(), node));
-        return NodePoll.mostNamed(answers.values().stream()
+        return answers.values().stream()
                 .map(status -> members.get(status.getLeader()))
                 .filter(Objects::nonNull)
-                .toList());
+                .toList();
     }
 
     @Override

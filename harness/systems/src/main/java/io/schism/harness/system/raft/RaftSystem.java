@@ -143,9 +143,9 @@ final class RaftSystem implements TestedSystem {
     @Override
     public Optional<Node> leader(Environment environment, Duration deadline) {
         OperatorClient<PinnedChannel> operator = operator(environment);
-        Map<Node, NodeReport> reports = NodePoll.ask(
-                environment.nodes(), node -> operator.answer(node, deadline, call -> NodeCall.inspect(call, 0)));
-        return NodePoll.mostNamed(reports.values().stream()
+        return NodePoll.leader(
+                environment.nodes(), node -> operator.answer(node, deadline, call -> NodeCall.inspect(call, 0)),
+        reports -> reports.values().stream()
                 .map(NodeReport::leader)
                 .filter(leader -> !leader.isEmpty())
                 .map(Node::new)
