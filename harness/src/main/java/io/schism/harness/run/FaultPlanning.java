@@ -119,7 +119,7 @@ final class FaultPlanning {
         if (configuration.aimed()) {
             Aiming aiming = new Aiming(catalog, controls, configuration.timeLimit(), configuration.seed());
             aiming.leftOutInWords().forEach(left -> narrator.accept("left out " + left));
-            return new Faults(needs(), "under aimed faults", (nemesis, log) -> nemesis.start(aiming, log::unexposed));
+            return new Faults(needs(), "under aimed faults", (nemesis, log) -> nemesis.start(aiming, log));
         }
         Plan plan = plan(controls, narrator);
         int faults = plan.faults().size();

@@ -1,5 +1,8 @@
 package io.schism.harness.run;
 
+import io.schism.results.cluster.NearMisses;
+import io.schism.nemesis.run.Aiming;
+import java.time.Duration;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.harness.environment.Environment;
@@ -36,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Writes everything about one run to its directory: history and faults as they happen, verdict and report at the end. Safe for several
  * threads.
  */
-final class RunLog implements AutoCloseable {
+final class RunLog implements Aiming.Seen, AutoCloseable {
     private final RunDirectory directory;
     private final RunInfo info;
     private final Recorder recorder;
@@ -153,9 +156,14 @@ final class RunLog implements AutoCloseable {
         return new Exposures(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots());
     }
 
-    /** The situations that the run could show and has not shown so far. */
-    Set<String> unexposed() {
+    @Override
+    public Set<String> missing() {
         return exposures().never(recorder.history());
+    }
+
+    @Override
+    public boolean nearMissSince(Duration time) {
+        return NearMisses.since(time.toNanos(), info, directory.readFaults(), recorder.history());
     }
 
     /** Writes the verdict, then the report. If the report fails, the verdict stays. */

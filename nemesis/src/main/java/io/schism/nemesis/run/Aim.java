@@ -13,11 +13,11 @@ import java.util.stream.Stream;
  * time-out of a second; {@link Aiming} holds the faults longer when they were not enough.
  */
 public enum Aim {
-    /** It hears nothing first, so old answers wait for it. Then nobody hears it, and the others elect another. */
+    /** It is cut off, and the others elect another. What they answered before reaches it afterwards, ahead of the news. */
     CUT_LEADER(
             "reads at a deposed leader",
-            new Step(0, 3000, "partition", "deaf-leader", Map.of()).optional(),
-            new Step(400, 2600, "partition", "leader", Map.of())),
+            Step.hearsLate(0, 3500, 3000).optional(),
+            new Step(400, 2500, "partition", "leader", Map.of())),
 
     /** It wakes up with requests and timers from a term that is over, and for a moment nobody can tell it so. */
     PAUSED_LEADER(
@@ -36,14 +36,31 @@ public enum Aim {
     /** It is still asked, and has much to catch up with afterwards. What was sent to it meanwhile is lost with the connections, so it may need a snapshot. */
     NODE_LEFT_BEHIND(
             "reads at a node that lacked newer writes",
-            new Step(0, 2500, "partition", "one", Map.of()),
-            new Step(2200, 0, "reset", "all", Map.of()).optional()),
+            new Step(0, 4000, "partition", "one", Map.of()),
+            new Step(3700, 0, "reset", "all", Map.of()).optional()),
 
     /** Its timers go on while its log stands still, as in an idle cluster. Meanwhile it is deposed. */
     STALLED_LEADER(
             "disks that failed or were slow",
             new Step(0, 3500, "disk", "slow-fsync", Map.of("target", "leader", "delay", "3500ms")),
             new Step(400, 2400, "partition", "leader", Map.of()).optional()),
+
+    /** It hears the others later and later, but never nothing. So it takes itself for the leader for seconds after nobody hears it any more. */
+    FADING_LEADER(
+            "reads at a deposed leader",
+            Step.hearsLate(0, 11_500, 800),
+            Step.hearsLate(900, 10_600, 800),
+            Step.hearsLate(1800, 9700, 800),
+            Step.hearsLate(2700, 8800, 800),
+            Step.hearsLate(3600, 7900, 800),
+            Step.hearsLate(4500, 7000, 800),
+            new Step(6700, 4800, "partition", "mute-leader", Map.of())),
+
+    /** It is still writing entries of a leader that is deposed meanwhile. With five nodes it is cut off together with that leader. */
+    SLOW_FOLLOWER(
+            "disks that failed or were slow",
+            new Step(0, 6000, "disk", "slow-fsync", Map.of("target", "follower", "delay", "4s")),
+            new Step(400, 2500, "partition", "majoritys-leader", Map.of())),
 
     /** It meets the cluster at full speed. No sync ends in its first moment, so whatever is acknowledged before its sync is lost. */
     POWER_FAILURE("writes acknowledged just before a power failure", new Step(0, 300, "power", "all", Map.of())),
@@ -73,6 +90,11 @@ public enum Aim {
     /** Whether the whole cluster has to start again, which can take the rest of a run. */
     boolean stopsAll() {
         return this == POWER_FAILURE || this == ALL_KILLED;
+    }
+
+    /** Whether it takes too long for the first round, which has to fit into 30 s. */
+    boolean slow() {
+        return this == FADING_LEADER || this == SLOW_FOLLOWER;
     }
 
     /** The faults of all aims, each as {@code family:variant}. */
@@ -106,6 +128,12 @@ public enum Aim {
             boolean needed) {
         Step(int afterMillis, int holdMillis, String fault, String variant, Map<String, String> parameters) {
             this(afterMillis, holdMillis, fault, variant, parameters, true);
+        }
+
+        /** What the others send to the leader is delayed. Such delays add up. */
+        static Step hearsLate(int afterMillis, int holdMillis, int delayMillis) {
+            return new Step(afterMillis, holdMillis, "packet", "delay",
+                    Map.of("target", "leader", "delay", delayMillis + "ms", "jitter", "0ms", "links", "peers-in"));
         }
 
         Step optional() {

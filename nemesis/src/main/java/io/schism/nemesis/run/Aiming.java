@@ -1,5 +1,6 @@
 package io.schism.nemesis.run;
 
+import org.jspecify.annotations.Nullable;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Plan;
@@ -23,7 +24,8 @@ import java.util.function.Supplier;
 
 /**
  * Chooses faults while a run goes on. It takes each {@link Aim} once in a round, in an order drawn from the seed. From the second round on, those whose
- * situation has still not occurred come first, and their faults are held longer. Used by one thread at a time.
+ * situation has still not occurred come first, and their faults are held longer. Slow aims begin with the second round. After a near miss the same aim
+ * comes again at once and for longer, once in a round. Used by one thread at a time.
  */
 public final class Aiming {
     /** What {@code --faults} calls it. */
@@ -33,9 +35,9 @@ public final class Aiming {
     private static final int COUNTED_ROUNDS = 4;
 
     private static final Duration QUIET = Duration.ofSeconds(2);
-    private static final Duration ROUND = Duration.ofSeconds(25);
+    private static final Duration ROUND = Duration.ofSeconds(28);
 
-    /** What the aim that stops all nodes needs, with the rest before it. */
+    /** The stop of all nodes begins so long before the end of the run at the latest. The final reads show what it has lost. */
     private static final Duration LAST_AIM = Duration.ofSeconds(2);
 
     private final Map<Aim, List<Aim.Step>> possible = new EnumMap<>(Aim.class);
@@ -43,17 +45,32 @@ public final class Aiming {
     private final Map<Aim, Integer> misses = new EnumMap<>(Aim.class);
     private final Deque<Aim> round = new ArrayDeque<>();
     private final Duration quiet;
-    private final Duration end;
+    private final Duration timeLimit;
     private final Random random;
     private int rounds;
     private int faults;
+    private boolean repeated;
+
+    /** The aim before, and when it began. */
+    private @Nullable Aim last;
+
+    private Duration lastBegun = Duration.ZERO;
+
+    /** What the record of the run shows so far. Asked on a thread of the nemesis. */
+    public interface Seen {
+        /** The situations that the run could show and has not shown yet. */
+        Set<String> missing();
+
+        /** Whether a node has answered since this time of the run although its answer could have been old. */
+        boolean nearMissSince(Duration time);
+    }
 
     /** Finds out which aims can be had with these controls; no node has to run yet. */
     public Aiming(FaultCatalog catalog, Controls controls, Duration timeLimit, long seed) {
         // The first numbers of a Random hardly differ for neighbouring seeds.
         random = new Random(new SplittableRandom(seed).nextLong());
         quiet = Collections.min(List.of(QUIET, timeLimit.dividedBy(10)));
-        end = timeLimit.minus(quiet);
+        this.timeLimit = timeLimit;
         for (Aim aim : Aim.values()) {
             List<Aim.Step> steps = new ArrayList<>();
             for (Aim.Step step : aim.steps()) {
@@ -86,27 +103,42 @@ public final class Aiming {
 
     /** Until when to wait for the cluster to recover: as long as {@code wished}, but the stop of all nodes must still fit into the run. */
     Duration waitsUntil(Duration wished) {
-        return Collections.min(List.of(wished, limit()));
+        return Collections.min(List.of(wished, limit(false)));
     }
 
     /** When an aim must be over. The stop of all nodes keeps its room, even if a busy machine has slowed the others down. */
-    private Duration limit() {
-        return end.compareTo(ROUND) > 0 && round.stream().anyMatch(Aim::stopsAll) ? end.minus(LAST_AIM) : end;
+    private Duration limit(boolean stopsAll) {
+        if (!wholeRound()) {
+            return timeLimit.minus(quiet);
+        }
+        return stopsAll ? timeLimit : timeLimit.minus(LAST_AIM);
+    }
+
+    private boolean wholeRound() {
+        return timeLimit.compareTo(ROUND) >= 0;
     }
 
     /**
      * The faults of the next aim that there is time for; none when the run is too near its end.
      *
      * @param clock the time since the start of the run
-     * @param missing the situations that the run could show and has not shown yet
      */
-    Plan next(Supplier<Duration> clock, Supplier<Set<String>> missing) {
+    Plan next(Supplier<Duration> clock, Seen seen) {
+        if (last != null && !repeated && rounds <= COUNTED_ROUNDS && seen.nearMissSince(lastBegun)) {
+            repeated = true;
+            misses.merge(last, 1, Integer::sum);
+            round.addFirst(last);
+        }
         if (round.isEmpty()) {
-            beginRound(rounds > 0 && rounds < COUNTED_ROUNDS ? missing.get() : Set.of());
+            beginRound(rounds > 0 && rounds < COUNTED_ROUNDS ? seen.missing() : Set.of());
         }
         while (!round.isEmpty()) {
-            Plan plan = plan(round.remove(), clock.get());
-            if (plan.end().compareTo(limit()) <= 0) {
+            Aim aim = round.remove();
+            Duration now = clock.get();
+            Plan plan = plan(aim, now);
+            if (plan.end().compareTo(limit(aim.stopsAll())) <= 0) {
+                last = aim;
+                lastBegun = now;
                 faults += plan.faults().size();
                 return plan;
             }
@@ -116,20 +148,25 @@ public final class Aiming {
 
     private void beginRound(Set<String> missing) {
         rounds++;
+        repeated = false;
         List<Aim> aims = new ArrayList<>(possible.keySet());
+        aims.removeIf(aim -> aim.slow() && rounds == 1);
         Collections.shuffle(aims, random);
         aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.situation()))
+                .thenComparing(aim -> !(aim.slow() && rounds == 2))
                 .thenComparing(Aim::stopsAll)
                 // A node may start slowly. A run that is too short for a round must not always go without the kill.
-                .thenComparing(aim -> aim == Aim.KILLED_LEADER && end.compareTo(ROUND) > 0));
+                .thenComparing(aim -> aim == Aim.KILLED_LEADER && wholeRound()));
         aims.stream()
-                .filter(aim -> missing.contains(aim.situation()))
+                .filter(aim -> missing.contains(aim.situation()) && !aim.slow())
                 .forEach(aim -> misses.merge(aim, 1, Integer::sum));
         round.addAll(aims);
     }
 
     private Plan plan(Aim aim, Duration now) {
         List<PlannedFault> planned = new ArrayList<>();
+        // With the same seed, faults that hit a follower hit the same one.
+        long seed = random.nextLong();
         for (Aim.Step step : possible.getOrDefault(aim, List.of())) {
             planned.add(new PlannedFault(
                     faults + planned.size() + 1,
@@ -137,7 +174,7 @@ public final class Aiming {
                     Duration.ofMillis(step.holdMillis()).multipliedBy(1L + misses.getOrDefault(aim, 0)),
                     step.fault(),
                     step.variant(),
-                    random.nextLong(),
+                    seed,
                     new TreeMap<>(step.parameters())));
         }
         return new Plan(planned);

@@ -27,7 +27,7 @@ public final class Nemesis implements AutoCloseable {
     static final String ENDED_FIRST = "the run ended first";
 
     /** Time for clients to come back, so that the next fault meets a cluster at work. */
-    private static final Duration BETWEEN_AIMS = Duration.ofMillis(700);
+    private static final Duration BETWEEN_AIMS = Duration.ofMillis(500);
 
     /** The next aim begins after this time even if a node stays away. */
     private static final Duration RECOVERY = Duration.ofSeconds(10);
@@ -75,15 +75,13 @@ public final class Nemesis implements AutoCloseable {
     /**
      * Starts to carry out one aim after the other and returns at once. Each begins when the one before is healed and the cluster has recovered. Its
      * faults are told as planned then, so the events are a plan that can be repeated.
-     *
-     * @param missing the situations that the run could show and has not shown yet; asked on a thread of the nemesis
      */
-    public void start(Aiming aiming, Supplier<Set<String>> missing) {
+    public void start(Aiming aiming, Aiming.Seen seen) {
         refuseSecondStart();
         launch("nemesis", () -> {
             Duration at = aiming.begin();
             while (!stoppedBefore(at)) {
-                Plan plan = aiming.next(this::now, missing);
+                Plan plan = aiming.next(this::now, seen);
                 if (plan.faults().isEmpty()) {
                     return;
                 }

@@ -24,6 +24,44 @@ class AimingTest {
     private final FaultCatalog catalog = FaultCatalog.standard();
     private final SimulatedCluster cluster = new SimulatedCluster(3);
 
+    private record Shown(Set<String> missing, boolean nearMiss) implements Aiming.Seen {
+        static final Shown ALL = new Shown(Set.of(), false);
+
+        @Override
+        public boolean nearMissSince(Duration time) {
+            return nearMiss;
+        }
+    }
+
+    @Test
+    void goesThereAgainAfterANearMissButOnlyOnceInARound() {
+        Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
+        Shown nearMiss = new Shown(Set.of(), true);
+        List<PlannedFault> first = aiming.next(() -> Duration.ZERO, nearMiss).faults();
+
+        List<PlannedFault> second = aiming.next(() -> Duration.ZERO, nearMiss).faults();
+        List<PlannedFault> third = aiming.next(() -> Duration.ZERO, nearMiss).faults();
+
+        assertThat(labels(second)).isEqualTo(labels(first));
+        assertThat(second.get(0).hold()).isEqualTo(first.get(0).hold().multipliedBy(2));
+        assertThat(labels(third)).isNotEqualTo(labels(first));
+    }
+
+    @Test
+    void theSecondRoundBeginsWithTheSlowAims() {
+        Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN.multipliedBy(3), 1);
+        round(aiming, 6);
+
+        List<PlannedFault> next = round(aiming, 2);
+
+        catalog.check(new Plan(next), cluster.allControls());
+        assertThat(labels(next)).contains("partition:mute-leader", "partition:majoritys-leader");
+    }
+
+    private static List<String> labels(List<PlannedFault> faults) {
+        return faults.stream().map(PlannedFault::label).toList();
+    }
+
     @Test
     void takesEveryAimOnceAndStopsAllNodesLast() {
         List<PlannedFault> round = round(new Aiming(catalog, cluster.allControls(), RUN, 1), 6);
@@ -31,8 +69,8 @@ class AimingTest {
         catalog.check(new Plan(round), cluster.allControls());
         assertThat(round)
                 .extracting(PlannedFault::label)
-                .containsOnlyOnce("partition:deaf-leader", "pause:leader", "kill:leader", "partition:one")
-                .doesNotContain("kill:all")
+                .containsOnlyOnce("pause:leader", "kill:leader", "partition:one")
+                .doesNotContain("kill:all", "partition:mute-leader")
                 .endsWith("power:all");
     }
 
@@ -50,7 +88,7 @@ class AimingTest {
 
         assertThat(round(aiming, 5)).extracting(PlannedFault::label).endsWith("kill:leader");
         Duration latest = aiming.waitsUntil(RUN).plusSeconds(1);
-        assertThat(aiming.next(() -> latest, Set::of).faults())
+        assertThat(aiming.next(() -> latest, Shown.ALL).faults())
                 .extracting(PlannedFault::label)
                 .endsWith("power:all");
     }
@@ -58,7 +96,7 @@ class AimingTest {
     @Test
     void theLastSecondsBelongToTheStopOfAllNodes() {
         assertThat(new Aiming(catalog, cluster.allControls(), RUN, 1)
-                        .next(() -> RUN.minusSeconds(5), Set::of)
+                        .next(() -> RUN.minusSeconds(3), Shown.ALL)
                         .faults())
                 .extracting(PlannedFault::label)
                 .endsWith("power:all");
@@ -83,7 +121,7 @@ class AimingTest {
                 .findFirst()
                 .orElseThrow();
 
-        PlannedFault again = aiming.next(() -> Duration.ZERO, () -> Set.of(Aim.PAUSED_LEADER.situation()))
+        PlannedFault again = aiming.next(() -> Duration.ZERO, new Shown(Set.of(Aim.PAUSED_LEADER.situation()), false))
                 .faults()
                 .get(1);
 
@@ -93,7 +131,7 @@ class AimingTest {
 
     @Test
     void beginsNothingThatWouldLastIntoTheEndOfTheRun() {
-        assertThat(new Aiming(catalog, cluster.allControls(), RUN, 1).next(() -> RUN.minusSeconds(2), Set::of))
+        assertThat(new Aiming(catalog, cluster.allControls(), RUN, 1).next(() -> RUN.minusMillis(200), Shown.ALL))
                 .isEqualTo(Plan.NONE);
     }
 
@@ -104,7 +142,7 @@ class AimingTest {
         long start = System.nanoTime();
         try (Nemesis nemesis = new Nemesis(
                 catalog, controls, NemesisOptions.ofDefaults(), () -> System.nanoTime() - start, events::add)) {
-            nemesis.start(new Aiming(catalog, controls, RUN, 1), Set::of);
+            nemesis.start(new Aiming(catalog, controls, RUN, 1), Shown.ALL);
             int begun =
                     Polling.until(count -> count >= 4, () -> nemesis.summary().begun(), Duration.ofMillis(20), RUN);
             assertThat(begun).isGreaterThanOrEqualTo(4);
@@ -121,7 +159,7 @@ class AimingTest {
     private static List<PlannedFault> round(Aiming aiming, int aims) {
         List<PlannedFault> faults = new ArrayList<>();
         for (int i = 0; i < aims; i++) {
-            faults.addAll(aiming.next(() -> Duration.ZERO, Set::of).faults());
+            faults.addAll(aiming.next(() -> Duration.ZERO, Shown.ALL).faults());
         }
         return faults;
     }

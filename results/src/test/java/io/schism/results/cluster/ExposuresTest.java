@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Each rule on a small run that has the situation, and on one that lacks a part of it. Process 0 talks to n1, 1 to n2, 2 to n3. */
 class ExposuresTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final RunInfo INFO = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
     private static final List<Link> TO_N3 = List.of(new Link("n1", "n3"), new Link("n2", "n3"));
 
     private final List<Operation> operations = new ArrayList<>();
@@ -106,6 +107,24 @@ class ExposuresTest {
 
         faults.set(0, fault("partition", 5, 9, List.of(), TO_N3.subList(0, 1)));
         assertThat(times("reads at a node that lacked newer writes")).isZero();
+    }
+
+    @Test
+    void anAnswerOfANodeThatIsCutOffIsANearMiss() {
+        faults.add(fault("partition", 5, 9, List.of(), TO_N3));
+        call(2, 4.9, 5.1, "read", Type.OK); // it may have asked the others in time
+        call(2, 6, 8.9, "read", Type.OK); // the cut may be over
+        call(2, 6, 7, "read", Type.FAIL);
+        call(2, 6, 6.1, "get", Type.OK, Map.of("serializable", true));
+        call(1, 6, 6.1, "read", Type.OK); // this node has a majority
+        assertThat(NearMisses.since(0, INFO, faults, history())).isFalse();
+
+        call(2, 6, 6.1, "read", Type.OK);
+        assertThat(NearMisses.since(0, INFO, faults, history())).isTrue();
+        assertThat(NearMisses.since(nanos(10), INFO, faults, history())).isFalse();
+
+        faults.set(0, fault("partition", 5, 9, List.of(), TO_N3.subList(0, 1)));
+        assertThat(NearMisses.since(0, INFO, faults, history())).isFalse();
     }
 
     @Test
@@ -213,13 +232,15 @@ class ExposuresTest {
         return (Long) times;
     }
 
-    private CheckResult check() {
-        RunInfo info = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+    private History history() {
         List<Operation> ordered = new ArrayList<>(operations);
         ordered.sort((a, b) -> Long.compare(a.time(), b.time()));
         ordered.add(new Operation(0, nanos(30), 0, Type.INVOKE, "end", null, null, null));
-        CheckResult result =
-                new Exposures(info, faults, roles, snapshots).check(History.of(ordered), Budget.ofDefaults());
+        return History.of(ordered);
+    }
+
+    private CheckResult check() {
+        CheckResult result = new Exposures(INFO, faults, roles, snapshots).check(history(), Budget.ofDefaults());
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
         return result;
     }

@@ -1,0 +1,65 @@
+package io.schism.results.cluster;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.nemesis.target.Link;
+import io.schism.results.FaultWindow;
+import io.schism.results.RunInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds reads that a node answered while it was cut off from the majority. It cannot have asked whether its copy is the newest. That is no violation as
+ * long as nobody else has written, but with the same fault for longer it may become one. Stateless.
+ */
+public final class NearMisses {
+    /** A cut ends a little before that is recorded. */
+    private static final long HEALING = TimeUnit.MILLISECONDS.toNanos(200);
+
+    private NearMisses() {}
+
+    /**
+     * Whether there is one under a partition that began after this time and is healed.
+     *
+     * @param time nanoseconds since the start of the run
+     */
+    public static boolean since(long time, RunInfo info, List<FaultWindow> faults, History history) {
+        return info.knowsNodes() && faults.stream().anyMatch(fault -> under(fault, time, info, history));
+    }
+
+    private static boolean under(FaultWindow fault, long time, RunInfo info, History history) {
+        Long begun = fault.begun();
+        Long healed = fault.healed();
+        if (!fault.fault().equals("partition") || !fault.proven() || begun == null || healed == null || begun < time) {
+            return false;
+        }
+        List<String> alone = info.nodes().stream()
+                .filter(node -> 2 * reached(node, info.nodes(), fault.cut()) <= info.nodes().size())
+                .toList();
+        for (int i = history.size() - 1; i >= 0 && history.get(i).time() > begun; i--) {
+            Operation answer = history.get(i);
+            if (answer.ofClient() && answer.type() == Operation.Type.OK && answer.time() < healed - HEALING) {
+                Operation asked = history.get(history.pairOf(i));
+                if (asked.time() > begun && wantsNewest(asked) && alone.contains(info.nodeOf(asked.process()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** How many nodes it can ask, itself included. */
+    private static long reached(String node, List<String> nodes, List<Link> cut) {
+        return nodes.stream()
+                .filter(other -> other.equals(node)
+                        || !(cut.contains(new Link(node, other)) || cut.contains(new Link(other, node))))
+                .count();
+    }
+
+    private static boolean wantsNewest(Operation asked) {
+        boolean anyAge =
+                asked.value() instanceof Map<?, ?> read && (read.containsKey("serializable") || read.containsKey("at"));
+        return (asked.f().equals("read") || asked.f().equals("get")) && !anyAge;
+    }
+}
