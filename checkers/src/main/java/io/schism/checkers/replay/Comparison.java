@@ -7,16 +7,29 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A condition on one key; in a history {@code ["k", "version", "=", 3]}. Every number of a key that does not exist is 0, and it has no value: no
- * comparison with one holds.
+ * comparison with one holds. A condition on a range must hold for each of its keys; an empty range counts as one key that does not exist. In a history the
+ * end of the range comes last: {@code ["k", "version", "=", 3, "m"]}.
  *
+ * @param key the key, or the first of the range
  * @param column {@code VALUE} with a string, everything else with an integer
  * @param operand a String or a Long
+ * @param end the first key behind the range; null for one key
  */
-public record Comparison(String key, Column column, Sign sign, Object operand) {
+public record Comparison(String key, Column column, Sign sign, Object operand, @Nullable String end) {
     public Comparison {
         if (column == Column.KEY || !(column == Column.VALUE ? operand instanceof String : operand instanceof Long)) {
             throw new IllegalArgumentException("cannot compare the " + column + " of a key with " + operand);
         }
+    }
+
+    /** Of one key. */
+    public Comparison(String key, Column column, Sign sign, Object operand) {
+        this(key, column, sign, operand, null);
+    }
+
+    /** The keys that it is about. */
+    public Keys keys() {
+        return new Keys(key, end);
     }
 
     /** Holds while the key has exactly this value. */
@@ -46,18 +59,24 @@ public record Comparison(String key, Column column, Sign sign, Object operand) {
 
     static Comparison of(@Nullable Object json) {
         if (json instanceof List<?> list
-                && list.size() == 4
+                && (list.size() == 4 || (list.size() == 5 && list.get(4) instanceof String))
                 && list.get(0) instanceof String key
                 && list.get(1) instanceof String column
                 && list.get(3) != null) {
             return new Comparison(
-                    key, Column.valueOf(column.toUpperCase(Locale.ROOT)), Sign.of(list.get(2)), list.get(3));
+                    key, Column.valueOf(column.toUpperCase(Locale.ROOT)), Sign.of(list.get(2)), list.get(3), list.size() == 5 ? (String) list.get(4) : null);
         }
         throw new IllegalArgumentException(json + " is no comparison, such as [\"k\", \"version\", \"=\", 3]");
     }
 
     List<Object> json() {
-        return List.of(key, column.name().toLowerCase(Locale.ROOT), sign.text, operand);
+        String name = column.name().toLowerCase(Locale.ROOT);
+        return end == null ? List.of(key, name, sign.text, operand) : List.of(key, name, sign.text, operand, end);
+    }
+
+    /** Whether it holds for what there is of its {@link #keys}. */
+    public boolean holdsForAll(List<Entry> entries) {
+        return entries.isEmpty() ? holds(null) : entries.stream().allMatch(this::holds);
     }
 
     /** Whether it holds for what the key has; null for nothing. */
@@ -80,7 +99,7 @@ public record Comparison(String key, Column column, Sign sign, Object operand) {
 
     @Override
     public String toString() {
-        return column.name().toLowerCase(Locale.ROOT) + " of " + key + " " + sign.text + " "
+        return column.name().toLowerCase(Locale.ROOT) + " of " + keys() + " " + sign.text + " "
                 + Entry.shortened(operand.toString());
     }
 

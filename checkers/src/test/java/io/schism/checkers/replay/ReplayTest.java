@@ -143,6 +143,10 @@ class ReplayTest {
                         2 invoke put {"key":"a","value":"x"}
                         2 ok put {"at":4}
                         """, 4, ",[\"a\",4,\"x\",1,4]")),
+        COMPARISON_OF_A_RANGE_THAT_HOLDS_FOR_ALL(Verdict.VALID, "", compared("\"a\",\"version\",\">\",0,\"c\"")),
+        COMPARISON_OF_A_RANGE_THAT_HOLDS_FOR_THE_FIRST(Verdict.INVALID, "wrong-answer", compared("\"a\",\"version\",\">\",1,\"c\"")),
+        COMPARISON_OF_AN_EMPTY_RANGE_THAT_HOLDS(Verdict.VALID, "", compared("\"c\",\"version\",\"=\",0,\"d\"")),
+        COMPARISON_OF_AN_EMPTY_RANGE_THAT_DOES_NOT(Verdict.INVALID, "wrong-answer", compared("\"c\",\"version\",\">\",0,\"d\"")),
         CAMPAIGN_WON_BEHIND_THE_LOG(Verdict.VALID, "", campaigns("", 3, "")),
         CAMPAIGN_ANSWERED_WITH_ANOTHER_CREATION(
                 Verdict.INVALID, "wrong-answer", campaigns("", 3, "").replace("\"created\":3", "\"created\":1")),
@@ -210,6 +214,11 @@ class ReplayTest {
                     9 invoke changes {"from":1} @1600
                     9 ok changes {"at":3,"changes":[["a",2,"x",1,2,7],["a",3]]} @2500
                     """.formatted(grant, renewal);
+        }
+
+        /** The store says that this comparison holds at position 4. */
+        private static String compared(String comparison) {
+            return "1 invoke txn {\"if\":[[" + comparison + "]]}\n" + WRITES + "1 ok txn {\"at\":4,\"succeeded\":true}\n" + LOG;
         }
 
         private static String watchOfA(String told) {

@@ -23,7 +23,9 @@ public interface PositionedStore {
         /** Reads of old positions in transactions, although the store may have forgotten them. */
         OLD_READS_IN_TRANSACTIONS,
         /** Feeds of some keys only. */
-        NARROW_FEEDS
+        NARROW_FEEDS,
+        /** Comparisons of ranges of keys. */
+        RANGE_COMPARISONS
     }
 
     /** Answers any request but {@link StoreRequest.Changes}. One attempt. */

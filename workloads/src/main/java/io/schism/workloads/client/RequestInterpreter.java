@@ -100,9 +100,10 @@ public final class RequestInterpreter {
 
     /** Comparisons look at the state before the whole request. */
     private boolean holds(Comparison comparison) {
-        String key = comparison.key();
-        Optional<Entry> old = before.containsKey(key) ? before.get(key) : get(key);
-        return comparison.holds(old.orElse(null));
+        List<Entry> old = new ArrayList<>(keys.range(comparison.keys()));
+        old.removeIf(entry -> before.containsKey(entry.key()));
+        before.forEach((key, entry) -> entry.filter(had -> comparison.keys().contains(key)).ifPresent(old::add));
+        return comparison.holdsForAll(old);
     }
 
     private Optional<Entry> get(String key) {

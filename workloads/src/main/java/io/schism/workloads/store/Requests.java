@@ -189,8 +189,16 @@ final class Requests {
         return draw == 6 && depth < 2 ? txn(depth + 1, free) : get(key, depth);
     }
 
-    /** A comparison that mostly holds, by what is known of the key. */
+    /** Of this key, and now and then of a few more. */
     private Comparison comparison(int key) {
+        Comparison one = likely(key);
+        return options.extras().contains(Extra.RANGE_COMPARISONS) && random.nextInt(8) == 0
+                ? new Comparison(one.key(), one.column(), Sign.values()[random.nextInt(4)], one.operand(), some(key).end())
+                : one;
+    }
+
+    /** A comparison that mostly holds, by what is known of the key. */
+    private Comparison likely(int key) {
         Entry newest = known.newest[key];
         Entry entry = newest == null || newest.deleted() ? null : newest;
         Sign sign = random.nextInt(12) < 9 ? Sign.EQUAL : Sign.values()[random.nextInt(4)];

@@ -27,7 +27,7 @@ public final class StoreWorkload implements SessionWorkload {
                 "send all kinds of requests, as fast as possible",
                 "every answer matches the state of the store at the revision of the answer",
                 "Puts, deletions, reads of keys and ranges, also at old revisions, nested transactions; if the system has them, leases, locks and elections."
-                        + " With etcd also watches of single keys, compactions, watches from future revisions and progress requests, unless these show a"
+                        + " With etcd also comparisons of ranges, watches of single keys, compactions, watches from future revisions and progress requests, unless these show a"
                         + " [known bug](../store.md) of the tested version. A few keys get most requests, and what was written on one node is read on the others."
                         + " With --env local, one node after the other hears the others 30 to 250 ms later, so that old answers show. Watches on every node record all changes."
                         + " A client that has waited for a second goes on with a spare process, so late answers are judged too; three processes in four are spare ones."
@@ -35,7 +35,7 @@ public final class StoreWorkload implements SessionWorkload {
                 "most bugs of a store, often within seconds: stale and wrong reads, lost, duplicated and partial writes, wrong comparisons, missing events, leases"
                         + " that end early, locks with two owners",
                 "leases that last too long, and how old a serializable read is",
-                "users and roles, values of more than 30 kB, comparisons of ranges");
+                "users and roles, values of more than 30 kB");
     }
 
     @Override

@@ -247,14 +247,12 @@ final class EtcdStore implements PositionedStore {
     private RangeRequest range(Get get) {
         RangeRequest.Builder range = RangeRequest.newBuilder()
                 .setKey(Bytes.of(get.keys().first()))
+                .setRangeEnd(end(get.keys()))
                 .setRevision(get.at())
                 .setLimit(get.limit())
                 .setKeysOnly(get.part() == Part.KEYS)
                 .setCountOnly(get.part() == Part.COUNT)
                 .setSerializable(serializable || get.serializable());
-        if (get.keys().end() != null) {
-            range.setRangeEnd(Bytes.of(get.keys().end()));
-        }
         if (get.order() != null) {
             range.setSortOrder(
                             get.order().descending() ? RangeRequest.SortOrder.DESCEND : RangeRequest.SortOrder.ASCEND)
@@ -283,10 +281,15 @@ final class EtcdStore implements PositionedStore {
     }
 
     private static DeleteRangeRequest delete(Delete delete) {
-        Keys keys = delete.keys();
-        DeleteRangeRequest.Builder request =
-                DeleteRangeRequest.newBuilder().setKey(Bytes.of(keys.first())).setPrevKv(delete.previous());
-        return (keys.end() == null ? request : request.setRangeEnd(Bytes.of(keys.end()))).build();
+        return DeleteRangeRequest.newBuilder()
+                .setKey(Bytes.of(delete.keys().first()))
+                .setRangeEnd(end(delete.keys()))
+                .setPrevKv(delete.previous())
+                .build();
+    }
+
+    private static ByteString end(Keys keys) {
+        return keys.end() == null ? ByteString.EMPTY : Bytes.of(keys.end());
     }
 
     private TxnRequest txn(Txn txn) {
@@ -314,6 +317,7 @@ final class EtcdStore implements PositionedStore {
     private static Compare compare(Comparison comparison) {
         Compare.Builder compare = Compare.newBuilder()
                 .setKey(Bytes.of(comparison.key()))
+                .setRangeEnd(end(comparison.keys()))
                 .setResult(
                         switch (comparison.sign()) {
                             case EQUAL -> Compare.CompareResult.EQUAL;

@@ -317,7 +317,7 @@ final class EtcdSystem implements TestedSystem {
             return Set.of(PositionedStore.Extra.PROGRESS); // they work around old versions, and compact by themselves
         }
         return Stream.concat(
-                        Stream.of(PositionedStore.Extra.NARROW_FEEDS),
+                        Stream.of(PositionedStore.Extra.NARROW_FEEDS, PositionedStore.Extra.RANGE_COMPARISONS),
                         shown.stream().flatMap(issue -> issue.extra().stream()))
                 .collect(Collectors.toSet());
     }
