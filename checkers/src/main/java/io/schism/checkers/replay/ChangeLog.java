@@ -1,5 +1,8 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.replay.StoreRequest.Watched;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import io.schism.checkers.Findings;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -115,8 +118,10 @@ final class ChangeLog {
      * Holds what a watch of some keys was told against the log, as far as that is known.
      *
      * @param place of its completion in the history
+     * @param compacted what keys had before this position may be forgotten
      */
-    void judge(int place, long from, Keys watched, Told answer) {
+    void judge(int place, long from, Watched watch, Told answer, long compacted) {
+        Keys watched = watch.keys();
         if (!ordered(place, from, answer)) {
             return;
         }
@@ -136,6 +141,34 @@ final class ChangeLog {
                 return;
             }
         }
+        if (watch.previous() && last(answer) <= end) {
+            judgePrevious(place, watched, answer, compacted);
+        }
+    }
+
+    private void judgePrevious(int place, Keys watched, Told answer, long compacted) {
+        Deque<Entry> told = new ArrayDeque<>(answer.previous());
+        for (Entry change : answer.changes()) {
+            Entry right = get(change.key(), change.modified() - 1);
+            if (right != null && right.equals(told.peek())) {
+                told.remove();
+            } else if (right != null && change.modified() > compacted) {
+                wrongPrevious(place, change.modified(), "a watch of " + watched + " was not told that before " + change + " there was " + right);
+                return;
+            }
+        }
+        if (!told.isEmpty()) {
+            wrongPrevious(place, last(answer), "a watch of " + watched + " had been told that " + told.peek() + " of position " + told.element().modified()
+                    + " was replaced, but none of its changes did that");
+        }
+    }
+
+    private void wrongPrevious(int place, long position, String words) {
+        findings.add(
+                "watch-disagrees",
+                "At position " + position + " " + words,
+                List.of(history.get(history.pairOf(place)), history.get(place)),
+                Map.of("position", position));
     }
 
     /** The keys that go with this lease at this position. */
@@ -184,7 +217,7 @@ final class ChangeLog {
         try {
             Changes asked = (Changes) StoreRequest.of(
                     operation.f(), history.get(history.pairOf(place)).value());
-            return asked.keys() == null ? (Told) StoreAnswer.of(asked, operation.value()) : null;
+            return asked.watched() == null ? (Told) StoreAnswer.of(asked, operation.value()) : null;
         } catch (IllegalArgumentException e) {
             findings.unfit(operation, String.valueOf(e.getMessage()));
             return null;

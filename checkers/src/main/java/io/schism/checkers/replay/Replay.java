@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>the log: members agree on it, nothing is missing, versions add up ({@code members-disagree}, {@code changes-out-of-order},
  *       {@code change-missing});
- *   <li>watches of some keys: they are told what the log has of these keys ({@code watch-disagrees});
+ *   <li>watches of some keys: they are told what the log has of these keys, and what these had before ({@code watch-disagrees});
  *   <li>answers: each is what the state at its position gives ({@code wrong-answer});
  *   <li>changes: an acknowledged write is in the log at its position, with its whole effect ({@code lost-write}), and every change belongs to exactly
  *       one request ({@code position-shared}, {@code unasked-change}, {@code done-twice}, {@code refused-yet-done}, {@code torn-write});
@@ -82,6 +82,9 @@ public final class Replay implements Checker {
         private long known;
 
         private int knownFrom;
+        /** The highest position at which anybody has begun to compact. */
+        private long compacted;
+
         private long judged;
         private long beyond;
         private final Map<String, Long> requests = new TreeMap<>();
@@ -124,6 +127,10 @@ public final class Replay implements Checker {
                         leases.revoking(operation);
                     } else if (operation.f().equals("changes")) {
                         mustTell(operation);
+                    } else if (operation.f().equals("compact")
+                            && operation.value() instanceof Map<?, ?> compact
+                            && compact.get("at") instanceof Long at) {
+                        compacted = Math.max(compacted, at);
                     }
                     requests.merge(operation.f(), 1L, Long::sum);
                 } else {
@@ -170,8 +177,8 @@ public final class Replay implements Checker {
                     tellings.computeIfPresent(asked.node(), (node, telling) ->
                             new long[] {telling[0], Math.max(telling[1], answer.position())});
                 }
-                if (asked.keys() != null) {
-                    log.judge(place, asked.from(), asked.keys(), (Told) answer);
+                if (asked.watched() != null) {
+                    log.judge(place, asked.from(), asked.watched(), (Told) answer, compacted);
                 }
                 List<Entry> changes = ((Told) answer).changes();
                 learn(changes.isEmpty() ? 0 : changes.get(changes.size() - 1).modified(), place);

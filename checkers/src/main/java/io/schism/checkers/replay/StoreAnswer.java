@@ -66,7 +66,7 @@ public sealed interface StoreAnswer {
             return new Acquired(position, fields.text("key"), fields.number("created", 0));
         }
         if (request instanceof Changes) {
-            return new Told(position, Entry.listOf(fields.list("changes")));
+            return new Told(position, Entry.listOf(fields.list("changes")), Entry.listOf(fields.list("previous")));
         }
         return new Done(position);
     }
@@ -228,12 +228,19 @@ public sealed interface StoreAnswer {
      *
      * @param position these are all changes from the position asked for up to here
      * @param changes in their order
+     * @param previous what their keys had before, in the same order, when that was asked for; nothing for a key that was not there
      */
-    record Told(long position, List<Entry> changes) implements StoreAnswer {
+    record Told(long position, List<Entry> changes, List<Entry> previous) implements StoreAnswer {
+        /** Without what the keys had before. */
+        public Told(long position, List<Entry> changes) {
+            this(position, changes, List.of());
+        }
+
         @Override
         public Map<String, Object> json() {
             return StoreAnswer.json(position)
                     .unless(List.of(), "changes", StoreAnswer.json(changes))
+                    .unless(List.of(), "previous", StoreAnswer.json(previous))
                     .build();
         }
     }

@@ -58,7 +58,7 @@ public sealed interface StoreRequest {
                         fields.flag("anew"),
                         fields.number("until", 0),
                         fields.number("node", 0),
-                        fields.get("key") == null ? null : keys(fields));
+                        fields.get("key") == null ? null : new Watched(keys(fields), fields.flag("previous"), fields.number("beside", 0)));
             default -> throw new IllegalArgumentException("'" + f + "' is no request of a store");
         };
     }
@@ -453,28 +453,40 @@ public sealed interface StoreRequest {
     }
 
     /**
+     * A watch of some keys.
+     *
+     * @param previous whether to tell with each change what the key had before
+     * @param beside how many more watches share its connection. Nobody writes their keys, so whatever they are told is wrong.
+     */
+    record Watched(Keys keys, boolean previous, long beside) {
+        private Fields.Builder json() {
+            return StoreRequest.json(keys).unless(false, "previous", previous).unless(0L, "beside", beside);
+        }
+    }
+
+    /**
      * Asks for the changes from a position on, as far as the node tells them now.
      *
      * @param from the first position wanted
      * @param anew whether it has a watch to itself, instead of reading on from the one before
      * @param until the position that the node must have told in the end, or 0 when it need not
      * @param node which node that is, from 0; only looked at together with {@code until}
-     * @param keys whose changes are wanted; null for those of all keys, from which the log is put together
+     * @param watched whose changes are wanted; null for those of all keys, from which the log is put together
      */
     record Changes(
             long from,
             boolean anew,
             long until,
             long node,
-            @Nullable Keys keys) implements StoreRequest {
+            @Nullable Watched watched) implements StoreRequest {
         /** All changes, which the node may tell or not. */
         public Changes(long from, boolean anew) {
             this(from, anew, 0, 0, null);
         }
 
         /** The changes of these keys. */
-        public Changes(long from, Keys keys) {
-            this(from, false, 0, 0, keys);
+        public Changes(long from, Watched watched) {
+            this(from, false, 0, 0, watched);
         }
 
         @Override
@@ -484,7 +496,7 @@ public sealed interface StoreRequest {
 
         @Override
         public Map<String, Object> json() {
-            return (keys == null ? new Fields.Builder() : StoreRequest.json(keys))
+            return (watched == null ? new Fields.Builder() : watched.json())
                     .put("from", from)
                     .unless(false, "anew", anew)
                     .unless(0L, "until", until)

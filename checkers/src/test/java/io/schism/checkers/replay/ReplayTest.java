@@ -32,6 +32,13 @@ class ReplayTest {
             0 ok delete {"at":5,"deleted":1}
             """;
 
+    private static final String X = "[\"a\",2,\"x\",1,2]";
+    private static final String Y = "[\"a\",3,\"y\",2,2]";
+    private static final String COMPACTION = """
+            1 invoke compact {"at":3}
+            1 info compact null
+            """;
+
     enum Row {
         ALL_IS_WELL(Verdict.VALID, "", WRITES + LOG),
         READ_OF_THE_STATE_AT_ITS_POSITION(Verdict.VALID, "", """
@@ -147,6 +154,10 @@ class ReplayTest {
         COMPARISON_OF_A_RANGE_THAT_HOLDS_FOR_THE_FIRST(Verdict.INVALID, "wrong-answer", compared("\"a\",\"version\",\">\",1,\"c\"")),
         COMPARISON_OF_AN_EMPTY_RANGE_THAT_HOLDS(Verdict.VALID, "", compared("\"c\",\"version\",\"=\",0,\"d\"")),
         COMPARISON_OF_AN_EMPTY_RANGE_THAT_DOES_NOT(Verdict.INVALID, "wrong-answer", compared("\"c\",\"version\",\">\",0,\"d\"")),
+        WATCH_THAT_TELLS_WHAT_WAS_THERE(Verdict.VALID, "", WRITES + LOG + before(X + "," + Y)),
+        WATCH_THAT_TELLS_NOT_ALL_THAT_WAS_THERE(Verdict.INVALID, "watch-disagrees", WRITES + LOG + before(Y)),
+        WATCH_THAT_TELLS_NOTHING_OF_WHAT_WAS_COMPACTED(Verdict.VALID, "", WRITES + LOG + COMPACTION + before(Y)),
+        WATCH_THAT_TELLS_WRONGLY_WHAT_WAS_COMPACTED(Verdict.INVALID, "watch-disagrees", WRITES + LOG + COMPACTION + before(Y + "," + Y)),
         CAMPAIGN_WON_BEHIND_THE_LOG(Verdict.VALID, "", campaigns("", 3, "")),
         CAMPAIGN_ANSWERED_WITH_ANOTHER_CREATION(
                 Verdict.INVALID, "wrong-answer", campaigns("", 3, "").replace("\"created\":3", "\"created\":1")),
@@ -219,6 +230,14 @@ class ReplayTest {
         /** The store says that this comparison holds at position 4. */
         private static String compared(String comparison) {
             return "1 invoke txn {\"if\":[[" + comparison + "]]}\n" + WRITES + "1 ok txn {\"at\":4,\"succeeded\":true}\n" + LOG;
+        }
+
+        /** A watch of all changes of a, and what it is told that a had before them. */
+        private static String before(String previous) {
+            return """
+                    8 invoke changes {"key":"a","from":2,"previous":true}
+                    8 ok changes {"at":5,"changes":[%s,%s,["a",5]],"previous":[%s]}
+                    """.formatted(X, Y, previous);
         }
 
         private static String watchOfA(String told) {

@@ -1,6 +1,6 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.Keys;
+import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.checkers.replay.StoreAnswer;
 import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest;
@@ -22,7 +22,7 @@ public interface PositionedStore {
         FUTURE_FEEDS,
         /** Reads of old positions in transactions, although the store may have forgotten them. */
         OLD_READS_IN_TRANSACTIONS,
-        /** Feeds of some keys only. */
+        /** Feeds of some keys only, with what these had before, and with other watches beside them. */
         NARROW_FEEDS,
         /** Comparisons of ranges of keys. */
         RANGE_COMPARISONS
@@ -40,7 +40,7 @@ public interface PositionedStore {
     Feed changes(long from);
 
     /** The same for these keys alone, where {@link Extra#NARROW_FEEDS} are welcome. */
-    default Feed changes(long from, Keys keys) {
+    default Feed changes(long from, Watched watched) {
         throw new StoreException(StoreException.Kind.INVALID_REQUEST, "this system cannot watch single keys", null);
     }
 

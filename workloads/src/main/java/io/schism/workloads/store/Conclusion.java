@@ -75,7 +75,7 @@ final class Conclusion implements Generator {
             }
             Changes asked = (Changes) StoreRequest.of(
                     operation.f(), history.get(history.pairOf(i)).value());
-            if (asked.keys() == null && asked.from() <= known + 1) {
+            if (asked.watched() == null && asked.from() <= known + 1) {
                 known = Math.max(known, StoreAnswer.of(asked, operation.value()).position());
             }
         }

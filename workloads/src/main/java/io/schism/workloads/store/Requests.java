@@ -1,5 +1,6 @@
 package io.schism.workloads.store;
 
+import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Comparison.Sign;
 import io.schism.checkers.replay.Entry;
@@ -85,9 +86,9 @@ final class Requests {
                 List.of(new Get(KnownState.key(key))));
     }
 
-    /** One key, or a few. */
-    Keys watched() {
-        return random.nextBoolean() ? Keys.one(KnownState.key(key())) : some(key());
+    /** One key, or a few. Each node has two such watches. */
+    Watched watched() {
+        return new Watched(random.nextBoolean() ? Keys.one(KnownState.key(key())) : some(key()), random.nextBoolean(), sizes.watches() / 2);
     }
 
     private int key() {

@@ -13,15 +13,16 @@ import java.util.random.RandomGenerator;
  * @param leaseSeconds how long a third of them lives without a renewal; the others are shorter or longer
  * @param keys keys that a read of everything returns at most
  * @param steps the longest transaction
+ * @param watches further watches on each node, where the store can watch single keys
  */
-record Sizes(int leases, int leaseSeconds, int keys, int steps) {
+record Sizes(int leases, int leaseSeconds, int keys, int steps, int watches) {
     static Sizes of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         return new Sizes(
                 upTo(300, random),
                 2 + (int) (7 * Math.pow(random.nextDouble(), 2)),
                 Math.max(KnownState.KEYS, upTo(300, random)),
-                Math.max(4, upTo(100, random)));
+                Math.max(4, upTo(100, random)), upTo(300, random));
     }
 
     /** From 1 on; every doubling has the same chance. */
@@ -36,6 +37,7 @@ record Sizes(int leases, int leaseSeconds, int keys, int steps) {
         json.put("lease-seconds", leaseSeconds);
         json.put("keys", keys);
         json.put("steps", steps);
+        json.put("watches", watches);
         return json;
     }
 }

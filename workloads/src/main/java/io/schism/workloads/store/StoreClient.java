@@ -44,6 +44,7 @@ final class StoreClient implements Client {
 
     private Outcome follow(Changes request) {
         List<Entry> changes = new ArrayList<>();
+        List<Entry> previous = new ArrayList<>();
         long position = request.from() - 1;
         try {
             Feed open = open(request);
@@ -51,6 +52,7 @@ final class StoreClient implements Client {
             Optional<Told> told = open.next(PATIENCE);
             while (told.isPresent()) {
                 changes.addAll(told.get().changes());
+                previous.addAll(told.get().previous());
                 position = Math.max(position, told.get().position());
                 long left = until - System.nanoTime();
                 if (left <= 0 || changes.size() >= MOST_CHANGES) {
@@ -64,11 +66,11 @@ final class StoreClient implements Client {
                 throw e;
             }
         }
-        next = new Changes(position + 1, false, request.until(), request.node(), request.keys());
+        next = new Changes(position + 1, false, request.until(), request.node(), request.watched());
         if (request.anew()) {
             closeFeed();
         }
-        return Outcome.ok(new Told(position, changes).json());
+        return Outcome.ok(new Told(position, changes, previous).json());
     }
 
     private Feed open(Changes request) {
@@ -78,9 +80,9 @@ final class StoreClient implements Client {
             open = null;
         }
         if (open == null) {
-            open = request.keys() == null
+            open = request.watched() == null
                     ? store.changes(request.from())
-                    : store.changes(request.from(), request.keys());
+                    : store.changes(request.from(), request.watched());
             feed = open;
         }
         return open;

@@ -341,8 +341,8 @@ final class StoreGenerator implements Generator {
         after.clients[client] = state.answered();
         if (role(client) == Role.FOLLOWS) {
             after.from[client % nodes] = Math.max(after.from[client % nodes], answer.position() + 1);
-        } else if (asked instanceof Changes changes && changes.keys() != null) {
-            after.clients[client] = state.watching(new Changes(answer.position() + 1, changes.keys()));
+        } else if (asked instanceof Changes changes && changes.watched() != null) {
+            after.clients[client] = state.watching(new Changes(answer.position() + 1, changes.watched()));
         } else if (answer instanceof Leased leased && asked instanceof Grant) {
             after.clients[client] = state.withLease(leased.lease(), time);
         } else if (answer instanceof Acquired acquired) {

@@ -27,6 +27,8 @@ public enum Bug {
     EVENTS_LOST,
     /** The same, but only watches of a single key. */
     EVENTS_OF_ONE_KEY_LOST,
+    /** With every tenth change, watches are told what the key had two positions before. */
+    PREVIOUS_VALUES_OLD,
     /** Watches are told of every tenth change twice. */
     EVENTS_TWICE,
     /** A watch that is asked for its progress says that it has seen everything, and tells of the changes afterwards. */

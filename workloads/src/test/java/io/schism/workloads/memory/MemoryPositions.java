@@ -1,5 +1,6 @@
 package io.schism.workloads.memory;
 
+import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Keys;
 import io.schism.checkers.replay.StoreAnswer;
@@ -98,7 +99,9 @@ final class MemoryPositions implements Keyspace {
         changes.add(change);
     }
 
-    private Told told(long from, Keys keys) {
+    private Told told(long from, Watched watched) {
+        Keys keys = watched.keys();
+        List<Entry> previous = new ArrayList<>();
         List<Entry> told = new ArrayList<>();
         for (int i = 0; i < log.size(); i++) {
             Entry change = log.get(i);
@@ -106,9 +109,11 @@ final class MemoryPositions implements Keyspace {
             boolean lost = bug == Bug.EVENTS_LOST || (bug == Bug.EVENTS_OF_ONE_KEY_LOST && keys.end() == null);
             if (change.modified() >= from && keys.contains(change.key()) && !(unlucky && lost)) {
                 told.add(change);
+                int before = (int) change.modified() - (unlucky && bug == Bug.PREVIOUS_VALUES_OLD ? 2 : 1);
+                Optional.ofNullable(states.get(before).get(change.key())).ifPresent(previous::add);
             }
         }
-        return new Told(position(), told);
+        return new Told(position(), told, watched.previous() ? previous : List.of());
     }
 
     /** The store as clients of this node see it. */
@@ -121,17 +126,17 @@ final class MemoryPositions implements Keyspace {
 
             @Override
             public Feed changes(long from) {
-                return changes(from, new Keys("!", "~"));
+                return changes(from, new Watched(new Keys("!", "~"), false, 0));
             }
 
             @Override
-            public Feed changes(long from, Keys keys) {
+            public Feed changes(long from, Watched watched) {
                 return new Feed() {
                     private long next = from;
 
                     @Override
                     public Optional<Told> next(Duration within) {
-                        Told told = cluster.call(() -> told(next, keys));
+                        Told told = cluster.call(() -> told(next, watched));
                         boolean more = told.position() >= next;
                         next = Math.max(next, told.position() + 1);
                         return more ? Optional.of(told) : Optional.empty();

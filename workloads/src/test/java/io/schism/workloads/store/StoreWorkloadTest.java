@@ -60,6 +60,15 @@ class StoreWorkloadTest {
     }
 
     @Test
+    void convictsAStoreWhoseWatchesTellWrongPreviousValues() {
+        CheckResult result =
+                Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.PREVIOUS_VALUES_OLD));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.reason()).contains("a watch of k", "was not told that before");
+    }
+
+    @Test
     void passesAHealthyStoreWithAllExtras() {
         CheckResult result = Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.values())));
 

@@ -1,5 +1,7 @@
 package io.schism.harness.system.etcd;
 
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.schism.checkers.replay.StoreRequest.Watched;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.CampaignResponse;
@@ -154,9 +156,19 @@ final class EtcdStore implements PositionedStore {
     }
 
     @Override
-    public Feed changes(long from, Keys keys) {
-        ByteString end = keys.end() == null ? ByteString.EMPTY : Bytes.of(keys.end());
-        return feed(WatchStream.open(channel, Bytes.of(keys.first()), end, from, false));
+    public Feed changes(long from, Watched watched) {
+        List<WatchCreateRequest> watches = new ArrayList<>();
+        for (int i = 0; i < watched.beside(); i++) {
+            // etcd keeps watches of keys and those of ranges apart.
+            watches.add(watch(i % 2 == 0 ? Keys.one("idle" + i) : Keys.prefix("idle" + i), from, false));
+        }
+        // It is now the first, now the seventeenth.
+        watches.add((int) (from % (watches.size() + 1)), watch(watched.keys(), from, watched.previous()));
+        return feed(WatchStream.open(channel, watches));
+    }
+
+    private static WatchCreateRequest watch(Keys keys, long from, boolean previous) {
+        return WatchStream.watch(Bytes.of(keys.first()), end(keys), from, previous);
     }
 
     private Feed feed(WatchStream stream) {
@@ -190,7 +202,11 @@ final class EtcdStore implements PositionedStore {
         if (changes.isEmpty()) {
             return new Told(progress ? message.getHeader().getRevision() : 0, changes);
         }
-        return new Told(changes.get(changes.size() - 1).modified(), changes);
+        List<Entry> previous = message.getEventsList().stream()
+                .filter(Event::hasPrevKv)
+                .map(event -> entry(event.getPrevKv()))
+                .toList();
+        return new Told(changes.get(changes.size() - 1).modified(), changes, previous);
     }
 
     private StoreAnswer lock(Acquire acquire) {

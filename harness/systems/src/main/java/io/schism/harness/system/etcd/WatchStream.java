@@ -1,5 +1,8 @@
 package io.schism.harness.system.etcd;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
@@ -18,10 +21,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One watch on one member, with its messages as etcd sends them. Used by one thread, but {@link #close} may come from another. */
+/** A stream of watches on one member, with its messages as etcd sends them. Used by one thread, but {@link #close} may come from another. */
 final class WatchStream implements AutoCloseable {
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final ClientCallStreamObserver<WatchRequest> requests;
+
+    /** What one watch was told while another was not created yet. */
+    private final Queue<WatchResponse> early = new ArrayDeque<>();
 
     private @Nullable StoreException ended;
 
@@ -46,42 +52,57 @@ final class WatchStream implements AutoCloseable {
      * @param previous whether events carry what the key had before
      */
     static WatchStream open(PinnedChannel channel, ByteString key, ByteString end, long from, boolean previous) {
-        return open(channel, Map.of(), key, end, from, previous);
+        return open(channel, List.of(watch(key, end, from, previous)));
     }
 
     /** The same, ended by the member when it has no leader for a while: after about three election time-outs. */
     static WatchStream openWhileLed(PinnedChannel channel, ByteString key, ByteString end, long from) {
-        return open(channel, Map.of("hasleader", "true"), key, end, from, true);
+        return open(channel, Map.of("hasleader", "true"), List.of(watch(key, end, from, true)));
     }
 
-    private static WatchStream open(
-            PinnedChannel channel,
-            Map<String, String> headers,
-            ByteString key,
-            ByteString end,
-            long from,
-            boolean previous) {
+    /** Begins several watches on one stream. Their messages come mixed. */
+    static WatchStream open(PinnedChannel channel, List<WatchCreateRequest> watches) {
+        return open(channel, Map.of(), watches);
+    }
+
+    private static WatchStream open(PinnedChannel channel, Map<String, String> headers, List<WatchCreateRequest> watches) {
+        WatchStream stream = new WatchStream(channel, headers);
+        try {
+            watches.forEach(watch -> stream.requests.onNext(WatchRequest.newBuilder().setCreateRequest(watch).build()));
+            stream.awaitCreated(watches.size(), channel.deadline());
+            return stream;
+        } catch (StoreException e) {
+            stream.close();
+            throw e;
+        }
+    }
+
+    /** The request for a watch, with the parameters of {@link #open(PinnedChannel, ByteString, ByteString, long, boolean)}. */
+    static WatchCreateRequest watch(ByteString key, ByteString end, long from, boolean previous) {
         if (from < 1) {
             throw new IllegalArgumentException(
                     "revision (" + from + ") must be at least 1; 0 would skip what happened meanwhile");
         }
-        WatchStream stream = new WatchStream(channel, headers);
-        stream.requests.onNext(WatchRequest.newBuilder()
-                .setCreateRequest(WatchCreateRequest.newBuilder()
-                        .setKey(key)
-                        .setRangeEnd(end)
-                        .setStartRevision(from)
-                        .setPrevKv(previous)
-                        .setProgressNotify(true))
-                .build());
-        if (stream.next(channel.deadline()).isEmpty()) {
-            stream.close();
-            throw new StoreException(
-                    Kind.TIMEOUT,
-                    "no answer to a watch within " + channel.deadline().toMillis() + " ms",
-                    null);
+        return WatchCreateRequest.newBuilder()
+                .setKey(key)
+                .setRangeEnd(end)
+                .setStartRevision(from)
+                .setPrevKv(previous)
+                .setProgressNotify(true)
+                .build();
+    }
+
+    private void awaitCreated(int watches, Duration within) {
+        long end = System.nanoTime() + within.toNanos();
+        for (int created = 0; created < watches; ) {
+            WatchResponse message = receive(Duration.ofNanos(end - System.nanoTime()))
+                    .orElseThrow(() -> new StoreException(Kind.TIMEOUT, "no answer to a watch within " + within.toMillis() + " ms", null));
+            if (message.getCreated()) {
+                created++;
+            } else {
+                early.add(message);
+            }
         }
-        return stream;
     }
 
     /**
@@ -90,6 +111,10 @@ final class WatchStream implements AutoCloseable {
      * @throws StoreException when the watch has ended
      */
     Optional<WatchResponse> next(Duration within) {
+        return early.isEmpty() ? receive(within) : Optional.of(early.remove());
+    }
+
+    private Optional<WatchResponse> receive(Duration within) {
         if (ended != null) {
             throw ended;
         }
