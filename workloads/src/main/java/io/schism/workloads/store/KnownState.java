@@ -38,6 +38,11 @@ final class KnownState {
     /** By node: the shared keys that were written on another one and are to be read there, a bit each. */
     final int[] unread;
 
+    /** When the last burst began, in nanoseconds. */
+    long burstBegan;
+    /** How many transactions of it are still to be sent. */
+    int burstLeft;
+
     final ClientState[] clients;
     /** By client: the leases that it keeps alive. */
     final Herd[] herds;
@@ -142,6 +147,8 @@ final class KnownState {
         newest = other.newest.clone();
         from = other.from.clone();
         compacted = other.compacted;
+        burstBegan = other.burstBegan;
+        burstLeft = other.burstLeft;
         ahead = other.ahead.clone();
         askedFor = other.askedFor.clone();
         unread = other.unread.clone();

@@ -57,6 +57,11 @@ final class Requests {
             return new Delete(
                     random.nextInt(5) == 0 ? some(key) : Keys.one(KnownState.key(key)), random.nextInt(3) == 0);
         }
+        return txn();
+    }
+
+    /** A transaction that may write. */
+    Txn txn() {
         return txn(
                 0, new ArrayList<>(IntStream.range(0, KnownState.KEYS).boxed().toList()));
     }

@@ -14,15 +14,16 @@ import java.util.random.RandomGenerator;
  * @param keys keys that a read of everything returns at most
  * @param steps the longest transaction
  * @param watches further watches on each node, where the store can watch single keys
+ * @param burst transactions that are sent at once every few seconds, beside those of the clients, as far as there are spare threads
  */
-record Sizes(int leases, int leaseSeconds, int keys, int steps, int watches) {
+record Sizes(int leases, int leaseSeconds, int keys, int steps, int watches, int burst) {
     static Sizes of(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         return new Sizes(
                 upTo(300, random),
                 2 + (int) (7 * Math.pow(random.nextDouble(), 2)),
                 Math.max(KnownState.KEYS, upTo(300, random)),
-                Math.max(4, upTo(100, random)), upTo(300, random));
+                Math.max(4, upTo(100, random)), upTo(300, random), upTo(300, random));
     }
 
     /** From 1 on; every doubling has the same chance. */
@@ -38,6 +39,7 @@ record Sizes(int leases, int leaseSeconds, int keys, int steps, int watches) {
         json.put("keys", keys);
         json.put("steps", steps);
         json.put("watches", watches);
+        json.put("burst", burst);
         return json;
     }
 }

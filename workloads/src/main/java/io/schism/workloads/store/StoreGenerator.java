@@ -38,7 +38,7 @@ import java.util.random.RandomGenerator;
  * two more watch a few keys. All others write, and read what was written on another node.
  *
  * <p>Many wrong answers come late, when a fault is over. So a client that has waited for a second does not give its request up. It leaves it to its thread,
- * and goes on with a spare one. Three threads in four are spare ones.
+ * and goes on with a spare one. Three threads in four are spare ones. They also send a burst of transactions every few seconds.
  */
 final class StoreGenerator implements Generator {
     private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(100);
@@ -52,6 +52,9 @@ final class StoreGenerator implements Generator {
 
     /** For so long there are compactions, and then for so long none: a watch that was away then has much to catch up with. */
     private static final long COMPACTING = TimeUnit.SECONDS.toNanos(8);
+
+    /** Longer than a request is waited for, so bursts do not add up. */
+    private static final long BETWEEN_BURSTS = TimeUnit.SECONDS.toNanos(5);
 
     /** A node has so many clients before it has spare threads. */
     private static final int FEWEST_CLIENTS = 8;
@@ -114,6 +117,9 @@ final class StoreGenerator implements Generator {
 
     @Override
     public Next next(Context context) {
+        if (known.burstLeft > 0 || context.time() - known.burstBegan > BETWEEN_BURSTS) {
+            return burst(context);
+        }
         int first = context.reseeded().choose(known.clients.length);
         for (int i = 0; i < known.clients.length; i++) {
             int client = (first + i) % known.clients.length;
@@ -130,6 +136,23 @@ final class StoreGenerator implements Generator {
             }
         }
         return new Pending(this);
+    }
+
+    /** Sends transactions through spare threads, and waits for none. Half of these threads stay free for clients that lose patience. */
+    private Next burst(Context context) {
+        KnownState after = known.copy();
+        if (known.burstLeft == 0) {
+            after.burstBegan = context.time();
+            after.burstLeft = Math.min(sizes.burst(), (context.threads() - known.clients.length) / 2);
+            return new StoreGenerator(options, sizes, after).next(context);
+        }
+        int thread = spareThread(context, --after.burstLeft % nodes);
+        if (thread < 0) {
+            after.burstLeft = 0;
+            return new StoreGenerator(options, sizes, after).next(context);
+        }
+        Txn txn = new Requests(after, context.random(), options, sizes).txn();
+        return new Emit(context.invocation(thread, Task.of(txn.f(), txn.json())), new StoreGenerator(options, sizes, after));
     }
 
     private boolean due(int client, long time) {

@@ -2,6 +2,7 @@ package io.schism.workloads.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
@@ -66,6 +67,19 @@ class StoreWorkloadTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason()).contains("a watch of k", "was not told that before");
+    }
+
+    @Test
+    void spareThreadsSendBurstsOfTransactions() {
+        History history = play(Set.of());
+        int clients = 33;
+
+        List<Operation> bySpare = history.operations().stream()
+                .filter(operation -> operation.type() == Operation.Type.INVOKE && operation.time() < 6_000_000_000L)
+                .filter(operation -> operation.process() % 132 >= clients)
+                .toList();
+
+        assertThat(bySpare).extracting(Operation::f).containsOnly("txn").hasSize(Math.min(Sizes.of(0).burst(), 49));
     }
 
     @Test
