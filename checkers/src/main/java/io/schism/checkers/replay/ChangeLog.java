@@ -173,10 +173,15 @@ final class ChangeLog {
 
     /** The keys that go with this lease at this position. */
     List<Entry> ofLease(long lease, long position) {
+        return leased(position).stream().filter(entry -> entry.lease() == lease).toList();
+    }
+
+    /** The keys that go with any lease at this position. */
+    List<Entry> leased(long position) {
         List<Entry> found = new ArrayList<>();
         for (Versions versions : keys.values()) {
             Entry entry = versions.at(position);
-            if (entry != null && !entry.deleted() && entry.lease() == lease) {
+            if (entry != null && !entry.deleted() && entry.lease() != 0) {
                 found.add(entry);
             }
         }

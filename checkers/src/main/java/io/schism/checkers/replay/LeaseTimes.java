@@ -17,10 +17,16 @@ final class LeaseTimes {
     /** When each term was first told of, by its number; terms only grow. */
     private final List<long[]> terms = new ArrayList<>();
 
+    /** By lease: when its last grant or renewal ended, whatever came of it. */
+    private final Map<Long, Long> touched = new HashMap<>();
+
+    /** By term of a leader: when the first grant was answered in it. */
+    private final Map<Long, Long> led = new HashMap<>();
+
     private boolean clocksMoved;
 
     /** A lease has so much time from the sending of its grant or renewal on. */
-    private record Promise(long told, long until, long term, long leader) {}
+    private record Promise(long told, long until, long seconds, long term, long leader) {}
 
     /** By term of a leader: the highest position at which an answer was given in it. */
     private final Map<Long, Long> reached = new HashMap<>();
@@ -42,13 +48,45 @@ final class LeaseTimes {
         reached.merge(answer.leader(), answer.position(), Math::max);
         if (invocation.f().equals("grant")) {
             followed.merge(answer.leader(), invocation.time(), Math::max);
+            led.putIfAbsent(answer.leader(), completion.time());
         }
         if (terms.isEmpty() || answer.term() > terms.get(terms.size() - 1)[0]) {
             terms.add(new long[] {answer.term(), completion.time()});
         }
+        touched.merge(answer.lease(), completion.time(), Math::max);
         long until = invocation.time() + TimeUnit.SECONDS.toNanos(answer.seconds());
         promises.computeIfAbsent(answer.lease(), lease -> new ArrayList<>())
-                .add(new Promise(completion.time(), until, answer.term(), answer.leader()));
+                .add(new Promise(completion.time(), until, answer.seconds(), answer.term(), answer.leader()));
+    }
+
+    /**
+     * Somebody began to renew it.
+     *
+     * @param ended when that call ended, whatever came of it; {@link Long#MAX_VALUE} when it never did
+     */
+    void renewing(Operation invocation, long ended) {
+        if (invocation.value() instanceof Map<?, ?> request && request.get("lease") instanceof Long lease) {
+            touched.merge(lease, ended, Math::max);
+        }
+    }
+
+    /**
+     * For how long nothing can have prolonged a lease when a grant was sent, in nanoseconds, if that is too long; otherwise 0.
+     *
+     * <p>Every new leader begins the time of all leases anew, and etcd adds an election time-out, which is less than the time of a lease. So time counts
+     * only under one leader and without faults. Stores whose answers name no leader are not judged.
+     *
+     * @param leader the term in which that grant was answered
+     * @param healed when the last fault was over
+     */
+    long overdue(long lease, long sent, long leader, long healed) {
+        List<Promise> all = promises.getOrDefault(lease, List.of());
+        if (clocksMoved || all.isEmpty() || leader == 0) {
+            return 0;
+        }
+        long since = Math.max(healed, Math.max(led.getOrDefault(leader, sent), touched.getOrDefault(lease, sent)));
+        long life = TimeUnit.SECONDS.toNanos(all.get(0).seconds());
+        return sent - since > 2 * life + Replay.LEASE_SLACK.toNanos() ? sent - since : 0;
     }
 
     /** Whether it was granted before. */

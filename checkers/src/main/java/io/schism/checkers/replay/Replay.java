@@ -1,5 +1,7 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.history.FaultPeriod;
+import java.time.Duration;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.SpentException;
@@ -43,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *       one request ({@code position-shared}, {@code unasked-change}, {@code done-twice}, {@code refused-yet-done}, {@code torn-write});
  *   <li>real time: no answer stands before a position that had been told to anybody when the request was sent ({@code stale-read},
  *       {@code write-out-of-order}); serializable reads are left out;
- *   <li>leases and locks: keys live as long as their lease and go with it ({@code lease-ended-early}, {@code lease-left-keys}, {@code lease-outlived}, {@code lease-granted-twice}), and nobody is given a
+ *   <li>leases and locks: keys live as long as their lease and go with it ({@code lease-ended-early}, {@code lease-never-ended}, {@code lease-left-keys}, {@code lease-outlived}, {@code lease-granted-twice}), and nobody is given a
  *       lock while an older key waits for it ({@code lock-held-twice}, {@code lock-not-released}).
  * </ul>
  *
@@ -51,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * holds when a node did not tell its changes to the end. It takes time and memory in proportion to the history. Stateless.
  */
 public final class Replay implements Checker {
+    /** A lease may last twice its time and this much longer. Only then is it a violation. */
+    public static final Duration LEASE_SLACK = Duration.ofSeconds(10);
+
     private static final String NAME = "replay";
     private static final int NOBODY = -1;
     private static final int WORK_OF_AN_OPERATION = 32;
@@ -84,6 +89,9 @@ public final class Replay implements Checker {
         private int knownFrom;
         /** The highest position at which anybody has begun to compact. */
         private long compacted;
+
+        /** Place of the last answer to a grant that was judged. */
+        private int lastGrant = NOBODY;
 
         private long judged;
         private long beyond;
@@ -125,6 +133,9 @@ public final class Replay implements Checker {
                     sources.invoked(i, known, knownFrom);
                     if (operation.f().equals("revoke")) {
                         leases.revoking(operation);
+                    } else if (operation.f().equals("renew")) {
+                        int end = history.pairOf(i);
+                        leases.renewing(operation, end == History.NONE ? Long.MAX_VALUE : history.get(end).time());
                     } else if (operation.f().equals("changes")) {
                         mustTell(operation);
                     } else if (operation.f().equals("compact")
@@ -139,6 +150,29 @@ public final class Replay implements Checker {
             }
             suspects.addAll(sources.settle());
             won.forEach(Runnable::run);
+            if (lastGrant != NOBODY) {
+                leasesEnded(lastGrant);
+            }
+        }
+
+        /** The answer to a grant tells at once the position and who leads. Keys that are there must not have leases that ran out long before. */
+        private void leasesEnded(int place) {
+            Operation sent = history.get(history.pairOf(place));
+            Leased answer = (Leased) StoreAnswer.of(StoreRequest.of(sent.f(), sent.value()), history.get(place).value());
+            long healed = FaultPeriod.in(history).stream().mapToLong(FaultPeriod::to).max().orElse(0);
+            for (Entry entry : log.leased(answer.position())) {
+                long overdue = leases.overdue(entry.lease(), sent.time(), answer.leader(), healed);
+                if (overdue > 0) {
+                    suspect(
+                            "lease-never-ended",
+                            place,
+                            "nobody had renewed lease " + entry.lease() + " for " + overdue / 1_000_000 + " ms, without a fault or a change of leader, but its key " + entry
+                                    + " was still there at position " + answer.position(),
+                            entry.key(),
+                            answer.position());
+                    return;
+                }
+            }
         }
 
         private void mustTell(Operation invocation) {
@@ -204,6 +238,7 @@ public final class Replay implements Checker {
                 return;
             }
             judged++;
+            lastGrant = request instanceof Grant ? place : lastGrant;
             judge(place, invocation, request, answer);
             learn(answer.position(), place);
         }

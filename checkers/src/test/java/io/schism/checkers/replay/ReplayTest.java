@@ -158,6 +158,18 @@ class ReplayTest {
         WATCH_THAT_TELLS_NOT_ALL_THAT_WAS_THERE(Verdict.INVALID, "watch-disagrees", WRITES + LOG + before(Y)),
         WATCH_THAT_TELLS_NOTHING_OF_WHAT_WAS_COMPACTED(Verdict.VALID, "", WRITES + LOG + COMPACTION + before(Y)),
         WATCH_THAT_TELLS_WRONGLY_WHAT_WAS_COMPACTED(Verdict.INVALID, "watch-disagrees", WRITES + LOG + COMPACTION + before(Y + "," + Y)),
+        LEASE_THAT_NEVER_ENDS(Verdict.INVALID, "lease-never-ended", abandoned("", 14_100, 1)),
+        LEASE_THAT_ENDS_LATE(Verdict.VALID, "", abandoned("", 14_000, 1)),
+        LEASE_THAT_A_NEW_LEADER_PROLONGS(Verdict.VALID, "", abandoned("", 14_100, 2)),
+        LEASE_THAT_MAY_HAVE_BEEN_RENEWED(Verdict.VALID, "", abandoned("""
+                1 invoke renew {"lease":7} @20
+                1 info renew null @4000
+                """, 14_100, 1)),
+        LEASE_WHOSE_RENEWAL_IS_STILL_OPEN(Verdict.VALID, "", abandoned("1 invoke renew {\"lease\":7} @20\n", 14_100, 1)),
+        LEASE_THAT_A_FAULT_MAY_HAVE_PROLONGED(Verdict.VALID, "", abandoned("""
+                nemesis info pause {"id":1,"phase":"begun"} @20
+                nemesis info pause {"id":1,"phase":"healed"} @4000
+                """, 14_100, 1)),
         CAMPAIGN_WON_BEHIND_THE_LOG(Verdict.VALID, "", campaigns("", 3, "")),
         CAMPAIGN_ANSWERED_WITH_ANOTHER_CREATION(
                 Verdict.INVALID, "wrong-answer", campaigns("", 3, "").replace("\"created\":3", "\"created\":1")),
@@ -238,6 +250,20 @@ class ReplayTest {
                     8 invoke changes {"key":"a","from":2,"previous":true}
                     8 ok changes {"at":5,"changes":[%s,%s,["a",5]],"previous":[%s]}
                     """.formatted(X, Y, previous);
+        }
+
+        /** A lease of two seconds from term 1. Its key is still there when another grant is sent at this time and answered in this term. */
+        private static String abandoned(String meanwhile, long sent, long term) {
+            return """
+                    0 invoke grant {"seconds":2} @0
+                    0 ok grant {"at":1,"lease":7,"seconds":2,"leader":1} @10
+                    0 invoke put {"key":"a","value":"x","lease":7} @11
+                    0 ok put {"at":2} @12
+                    %s0 invoke grant {"seconds":2} @%d
+                    0 ok grant {"at":2,"lease":8,"seconds":2,"leader":%d} @15000
+                    9 invoke changes {"from":1} @15001
+                    9 ok changes {"at":2,"changes":[["a",2,"x",1,2,7]]} @15002
+                    """.formatted(meanwhile, sent, term);
         }
 
         private static String watchOfA(String told) {

@@ -296,6 +296,9 @@ final class StoreGenerator implements Generator {
         ClientState state = after.clients[client];
         long age = time - state.granted();
         int style = (int) (state.lease() % 3);
+        if (style == 1 && state.sent() < state.granted()) {
+            return AbandonedLeases.mark(state.lease(), "v" + after.values++);
+        }
         if (state.lease() == 0 || (style == 1 && age > LEASE_LIFE / 5)) {
             return new Grant(random.nextBoolean() ? 2 : 8); // the one before runs out
         }

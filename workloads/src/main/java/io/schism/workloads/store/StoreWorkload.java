@@ -1,5 +1,6 @@
 package io.schism.workloads.store;
 
+import io.schism.workloads.generate.Generators;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
@@ -33,8 +34,8 @@ public final class StoreWorkload implements SessionWorkload {
                         + " A client that has waited for a second goes on with a spare process, so late answers are judged too; three processes in four are spare ones."
                         + " The checker replays them and compares every answer with the state at its revision",
                 "most bugs of a store, often within seconds: stale and wrong reads, lost, duplicated and partial writes, wrong comparisons, missing events, leases"
-                        + " that end early, locks with two owners",
-                "leases that last too long, and how old a serializable read is",
+                        + " that end early or never, locks with two owners",
+                "leases that last a few seconds too long, and how old a serializable read is",
                 "users and roles, values of more than 30 kB");
     }
 
@@ -85,10 +86,10 @@ public final class StoreWorkload implements SessionWorkload {
         return Sizes.of(options.seed()).json();
     }
 
-    /** One more write, then every node tells all changes up to it, from the beginning on, and all keys as they were there. */
+    /** Waits for leases that must end. One more write, then every node tells all changes up to it, from the beginning on, and all keys as they were there. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
-        return new Conclusion(options.nodes(), main);
+        return Generators.phases(AbandonedLeases.awaited(main), new Conclusion(options.nodes(), main));
     }
 
     @Override

@@ -1,5 +1,13 @@
 package io.schism.workloads.memory;
 
+import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.replay.StoreRequest.Renew;
+import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreAnswer.Leased;
+import io.schism.workloads.client.StoreException;
+import java.util.Map;
 import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Keys;
@@ -21,12 +29,17 @@ import java.util.TreeMap;
 final class MemoryPositions implements Keyspace {
     private static final int EVERY = 10;
     private static final int AGE = 20;
+    private static final Duration LEASE = Duration.ofSeconds(2);
 
     private final Bug bug;
     private final List<TreeMap<String, Entry>> states = new ArrayList<>(List.of(new TreeMap<>(), new TreeMap<>()));
     private final List<Entry> log = new ArrayList<>();
     private TreeMap<String, Entry> entries = new TreeMap<>();
     private List<Entry> changes = new ArrayList<>();
+    /** When each lease ends, in nanoseconds. */
+    private final Map<Long, Long> leases = new TreeMap<>();
+
+    private long granted;
     private int writes;
 
     MemoryPositions(Bug bug) {
@@ -37,7 +50,62 @@ final class MemoryPositions implements Keyspace {
         return states.size() - 1L;
     }
 
-    private StoreAnswer answer(StoreRequest request, int node) {
+    /** Deletes the keys of each lease that has run out, at a position of its own. */
+    private void expire(long now) {
+        for (long lease : List.copyOf(leases.keySet())) {
+            if (leases.getOrDefault(lease, 0L) > now || bug == Bug.LEASES_NEVER_END) {
+                continue;
+            }
+            end(lease);
+        }
+    }
+
+    private void end(long lease) {
+        leases.remove(lease);
+        entries = new TreeMap<>(states.get((int) position()));
+        changes = new ArrayList<>();
+        List.copyOf(entries.values()).stream()
+                .filter(entry -> entry.lease() == lease)
+                .forEach(entry -> change(Entry.deletion(entry.key(), position() + 1)));
+        if (!changes.isEmpty()) {
+            commit();
+        }
+    }
+
+    private Leased prolong(long lease, long now) {
+        leases.put(lease, now + LEASE.toNanos());
+        return new Leased(position(), lease, LEASE.toSeconds(), 0, 1);
+    }
+
+    private long alive(long lease) {
+        if (lease != 0 && !leases.containsKey(lease)) {
+            throw new StoreException(StoreException.Kind.NOT_FOUND, "no such lease", null);
+        }
+        return lease;
+    }
+
+    private void needLeases(StoreRequest request) {
+        if (request instanceof Put put) {
+            alive(put.lease());
+        } else if (request instanceof Txn txn) {
+            txn.then().forEach(this::needLeases);
+            txn.otherwise().forEach(this::needLeases);
+        }
+    }
+
+    private StoreAnswer answer(StoreRequest request, int node, long now) {
+        expire(now);
+        needLeases(request);
+        if (request instanceof Grant) {
+            return prolong(++granted, now);
+        }
+        if (request instanceof Renew renew) {
+            return prolong(alive(renew.lease()), now);
+        }
+        if (request instanceof Revoke revoke) {
+            end(alive(revoke.lease()));
+            return new Done(position());
+        }
         if (request instanceof Compact) {
             return new Done(position()); // it may remember more than it must
         }
@@ -121,7 +189,7 @@ final class MemoryPositions implements Keyspace {
         return new PositionedStore() {
             @Override
             public StoreAnswer answer(StoreRequest request) {
-                return cluster.call(() -> MemoryPositions.this.answer(request, node));
+                return cluster.call(() -> MemoryPositions.this.answer(request, node, cluster.now()));
             }
 
             @Override

@@ -26,6 +26,7 @@ class StoreWorkloadTest {
                 .nodes(3)
                 .concurrency(132)
                 .rate(1_000)
+                .leases(true)
                 .extras(extras)
                 .timeLimit(Duration.ofSeconds(20))
                 .build();
@@ -80,6 +81,14 @@ class StoreWorkloadTest {
                 .toList();
 
         assertThat(bySpare).extracting(Operation::f).containsOnly("txn").hasSize(Math.min(Sizes.of(0).burst(), 49));
+    }
+
+    @Test
+    void convictsAStoreWhoseLeasesNeverEnd() {
+        CheckResult result = Rehearsal.judge(new StoreWorkload(), play(Set.of(), Bug.LEASES_NEVER_END));
+
+        assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
+        assertThat(result.reason()).contains("had renewed lease", "its key left");
     }
 
     @Test

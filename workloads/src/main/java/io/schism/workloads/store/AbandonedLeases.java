@@ -1,0 +1,77 @@
+package io.schism.workloads.store;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.Keys;
+import io.schism.checkers.replay.Replay;
+import io.schism.checkers.replay.StoreAnswer;
+import io.schism.checkers.replay.StoreAnswer.Found;
+import io.schism.checkers.replay.StoreAnswer.Leased;
+import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Get;
+import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.workloads.generate.Generator;
+import io.schism.workloads.generate.Generators;
+import io.schism.workloads.generate.Task;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Leases that nobody renews or revokes must end by themselves. Each has a key of its own. When all is healed, the run waits until those of its first half
+ * are gone. On a healthy store they usually are, so this costs one read.
+ */
+final class AbandonedLeases {
+    private static final String PREFIX = "left";
+    private static final Get ALL = new Get(Keys.prefix(PREFIX));
+
+    /** Longer leases are not waited for. */
+    private static final Grant SHORT = new Grant(2);
+
+    private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(200);
+
+    /** A little longer than the checker allows. */
+    private static final Duration PATIENCE = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
+
+    private AbandonedLeases() {}
+
+    /** Gives a lease its own key. */
+    static Put mark(long lease, String value) {
+        return new Put(PREFIX + lease, value, lease, false);
+    }
+
+    /** Reads until they are gone. The grants in between tell the checker that the leader stayed the same. */
+    static Generator awaited(History main) {
+        Set<Long> leases = grantedEarly(main);
+        if (leases.isEmpty()) {
+            return Generators.nothing();
+        }
+        Generator asking = Generators.unfold(true, (reads, random) -> {
+            StoreRequest request = reads ? ALL : SHORT;
+            return Task.of(request.f(), request.json()).then(!reads);
+        });
+        return Generators.timeLimit(
+                PATIENCE, Generators.until(answer -> gone(leases, answer), Generators.delay(BETWEEN_REQUESTS, asking)));
+    }
+
+    private static Set<Long> grantedEarly(History main) {
+        Set<Long> leases = new HashSet<>();
+        for (Operation operation : main.operations().subList(0, main.size() / 2)) {
+            if (operation.type() == Operation.Type.OK
+                    && operation.f().equals(SHORT.f())
+                    && StoreAnswer.of(SHORT, operation.value()) instanceof Leased leased
+                    && leased.seconds() <= SHORT.seconds()) {
+                leases.add(leased.lease());
+            }
+        }
+        return leases;
+    }
+
+    private static boolean gone(Set<Long> leases, Operation answer) {
+        return answer.type() == Operation.Type.OK
+                && answer.f().equals(ALL.f())
+                && StoreAnswer.of(ALL, answer.value()) instanceof Found found
+                && found.entries().stream().noneMatch(entry -> leases.contains(entry.lease()));
+    }
+}
