@@ -1,15 +1,15 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.replay.StoreRequest.Watched;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import io.schism.checkers.Findings;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest.Changes;
+import io.schism.checkers.replay.StoreRequest.Watched;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,13 +153,19 @@ final class ChangeLog {
             if (right != null && right.equals(told.peek())) {
                 told.remove();
             } else if (right != null && change.modified() > compacted) {
-                wrongPrevious(place, change.modified(), "a watch of " + watched + " was not told that before " + change + " there was " + right);
+                wrongPrevious(
+                        place,
+                        change.modified(),
+                        "a watch of " + watched + " was not told that before " + change + " there was " + right);
                 return;
             }
         }
         if (!told.isEmpty()) {
-            wrongPrevious(place, last(answer), "a watch of " + watched + " had been told that " + told.peek() + " of position " + told.element().modified()
-                    + " was replaced, but none of its changes did that");
+            wrongPrevious(
+                    place,
+                    last(answer),
+                    "a watch of " + watched + " had been told that " + told.peek() + " of position "
+                            + told.element().modified() + " was replaced, but none of its changes did that");
         }
     }
 

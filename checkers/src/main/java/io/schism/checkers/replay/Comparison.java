@@ -15,7 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param operand a String or a Long
  * @param end the first key behind the range; null for one key
  */
-public record Comparison(String key, Column column, Sign sign, Object operand, @Nullable String end) {
+public record Comparison(
+        String key,
+        Column column,
+        Sign sign,
+        Object operand,
+        @Nullable String end) {
     public Comparison {
         if (column == Column.KEY || !(column == Column.VALUE ? operand instanceof String : operand instanceof Long)) {
             throw new IllegalArgumentException("cannot compare the " + column + " of a key with " + operand);
@@ -64,7 +69,11 @@ public record Comparison(String key, Column column, Sign sign, Object operand, @
                 && list.get(1) instanceof String column
                 && list.get(3) != null) {
             return new Comparison(
-                    key, Column.valueOf(column.toUpperCase(Locale.ROOT)), Sign.of(list.get(2)), list.get(3), list.size() == 5 ? (String) list.get(4) : null);
+                    key,
+                    Column.valueOf(column.toUpperCase(Locale.ROOT)),
+                    Sign.of(list.get(2)),
+                    list.get(3),
+                    list.size() == 5 ? (String) list.get(4) : null);
         }
         throw new IllegalArgumentException(json + " is no comparison, such as [\"k\", \"version\", \"=\", 3]");
     }

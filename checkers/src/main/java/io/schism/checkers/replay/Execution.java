@@ -118,8 +118,8 @@ final class Execution {
 
     private void decide(Txn txn, @Nullable Decided given) {
         // Comparisons look at the state before the whole request, those of nested transactions too.
-        boolean holds =
-                txn.comparisons().stream().allMatch(comparison -> comparison.holdsForAll(log.range(comparison.keys(), base)));
+        boolean holds = txn.comparisons().stream()
+                .allMatch(comparison -> comparison.holdsForAll(log.range(comparison.keys(), base)));
         List<StoreAnswer> answers = given == null || given.succeeded() != holds ? List.of() : given.answers();
         if (given != null && given.succeeded() != holds) {
             Comparison first =

@@ -1,13 +1,12 @@
 package io.schism.checkers.replay;
 
-import io.schism.checkers.history.FaultPeriod;
-import java.time.Duration;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.SpentException;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.Execution.Contradiction;
@@ -22,6 +21,7 @@ import io.schism.checkers.replay.StoreRequest.Grant;
 import io.schism.checkers.replay.StoreRequest.Release;
 import io.schism.checkers.replay.StoreRequest.Renew;
 import io.schism.checkers.replay.StoreRequest.Revoke;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -135,7 +135,11 @@ public final class Replay implements Checker {
                         leases.revoking(operation);
                     } else if (operation.f().equals("renew")) {
                         int end = history.pairOf(i);
-                        leases.renewing(operation, end == History.NONE ? Long.MAX_VALUE : history.get(end).time());
+                        leases.renewing(
+                                operation,
+                                end == History.NONE
+                                        ? Long.MAX_VALUE
+                                        : history.get(end).time());
                     } else if (operation.f().equals("changes")) {
                         mustTell(operation);
                     } else if (operation.f().equals("compact")
@@ -158,15 +162,20 @@ public final class Replay implements Checker {
         /** The answer to a grant tells at once the position and who leads. Keys that are there must not have leases that ran out long before. */
         private void leasesEnded(int place) {
             Operation sent = history.get(history.pairOf(place));
-            Leased answer = (Leased) StoreAnswer.of(StoreRequest.of(sent.f(), sent.value()), history.get(place).value());
-            long healed = FaultPeriod.in(history).stream().mapToLong(FaultPeriod::to).max().orElse(0);
+            Leased answer = (Leased) StoreAnswer.of(
+                    StoreRequest.of(sent.f(), sent.value()), history.get(place).value());
+            long healed = FaultPeriod.in(history).stream()
+                    .mapToLong(FaultPeriod::to)
+                    .max()
+                    .orElse(0);
             for (Entry entry : log.leased(answer.position())) {
                 long overdue = leases.overdue(entry.lease(), sent.time(), answer.leader(), healed);
                 if (overdue > 0) {
                     suspect(
                             "lease-never-ended",
                             place,
-                            "nobody had renewed lease " + entry.lease() + " for " + overdue / 1_000_000 + " ms, without a fault or a change of leader, but its key " + entry
+                            "nobody had renewed lease " + entry.lease() + " for " + overdue / 1_000_000
+                                    + " ms, without a fault or a change of leader, but its key " + entry
                                     + " was still there at position " + answer.position(),
                             entry.key(),
                             answer.position());

@@ -58,7 +58,9 @@ public sealed interface StoreRequest {
                         fields.flag("anew"),
                         fields.number("until", 0),
                         fields.number("node", 0),
-                        fields.get("key") == null ? null : new Watched(keys(fields), fields.flag("previous"), fields.number("beside", 0)));
+                        fields.get("key") == null
+                                ? null
+                                : new Watched(keys(fields), fields.flag("previous"), fields.number("beside", 0)));
             default -> throw new IllegalArgumentException("'" + f + "' is no request of a store");
         };
     }

@@ -151,13 +151,16 @@ class ReplayTest {
                         2 ok put {"at":4}
                         """, 4, ",[\"a\",4,\"x\",1,4]")),
         COMPARISON_OF_A_RANGE_THAT_HOLDS_FOR_ALL(Verdict.VALID, "", compared("\"a\",\"version\",\">\",0,\"c\"")),
-        COMPARISON_OF_A_RANGE_THAT_HOLDS_FOR_THE_FIRST(Verdict.INVALID, "wrong-answer", compared("\"a\",\"version\",\">\",1,\"c\"")),
+        COMPARISON_OF_A_RANGE_THAT_HOLDS_FOR_THE_FIRST(
+                Verdict.INVALID, "wrong-answer", compared("\"a\",\"version\",\">\",1,\"c\"")),
         COMPARISON_OF_AN_EMPTY_RANGE_THAT_HOLDS(Verdict.VALID, "", compared("\"c\",\"version\",\"=\",0,\"d\"")),
-        COMPARISON_OF_AN_EMPTY_RANGE_THAT_DOES_NOT(Verdict.INVALID, "wrong-answer", compared("\"c\",\"version\",\">\",0,\"d\"")),
+        COMPARISON_OF_AN_EMPTY_RANGE_THAT_DOES_NOT(
+                Verdict.INVALID, "wrong-answer", compared("\"c\",\"version\",\">\",0,\"d\"")),
         WATCH_THAT_TELLS_WHAT_WAS_THERE(Verdict.VALID, "", WRITES + LOG + before(X + "," + Y)),
         WATCH_THAT_TELLS_NOT_ALL_THAT_WAS_THERE(Verdict.INVALID, "watch-disagrees", WRITES + LOG + before(Y)),
         WATCH_THAT_TELLS_NOTHING_OF_WHAT_WAS_COMPACTED(Verdict.VALID, "", WRITES + LOG + COMPACTION + before(Y)),
-        WATCH_THAT_TELLS_WRONGLY_WHAT_WAS_COMPACTED(Verdict.INVALID, "watch-disagrees", WRITES + LOG + COMPACTION + before(Y + "," + Y)),
+        WATCH_THAT_TELLS_WRONGLY_WHAT_WAS_COMPACTED(
+                Verdict.INVALID, "watch-disagrees", WRITES + LOG + COMPACTION + before(Y + "," + Y)),
         LEASE_THAT_NEVER_ENDS(Verdict.INVALID, "lease-never-ended", abandoned("", 14_100, 1)),
         LEASE_THAT_ENDS_LATE(Verdict.VALID, "", abandoned("", 14_000, 1)),
         LEASE_THAT_A_NEW_LEADER_PROLONGS(Verdict.VALID, "", abandoned("", 14_100, 2)),
@@ -165,7 +168,8 @@ class ReplayTest {
                 1 invoke renew {"lease":7} @20
                 1 info renew null @4000
                 """, 14_100, 1)),
-        LEASE_WHOSE_RENEWAL_IS_STILL_OPEN(Verdict.VALID, "", abandoned("1 invoke renew {\"lease\":7} @20\n", 14_100, 1)),
+        LEASE_WHOSE_RENEWAL_IS_STILL_OPEN(
+                Verdict.VALID, "", abandoned("1 invoke renew {\"lease\":7} @20\n", 14_100, 1)),
         LEASE_THAT_A_FAULT_MAY_HAVE_PROLONGED(Verdict.VALID, "", abandoned("""
                 nemesis info pause {"id":1,"phase":"begun"} @20
                 nemesis info pause {"id":1,"phase":"healed"} @4000
@@ -241,7 +245,8 @@ class ReplayTest {
 
         /** The store says that this comparison holds at position 4. */
         private static String compared(String comparison) {
-            return "1 invoke txn {\"if\":[[" + comparison + "]]}\n" + WRITES + "1 ok txn {\"at\":4,\"succeeded\":true}\n" + LOG;
+            return "1 invoke txn {\"if\":[[" + comparison + "]]}\n" + WRITES
+                    + "1 ok txn {\"at\":4,\"succeeded\":true}\n" + LOG;
         }
 
         /** A watch of all changes of a, and what it is told that a had before them. */

@@ -132,7 +132,11 @@ public enum Aim {
 
         /** What the others send to the leader is delayed. Such delays add up. */
         static Step hearsLate(int afterMillis, int holdMillis, int delayMillis) {
-            return new Step(afterMillis, holdMillis, "packet", "delay",
+            return new Step(
+                    afterMillis,
+                    holdMillis,
+                    "packet",
+                    "delay",
                     Map.of("target", "leader", "delay", delayMillis + "ms", "jitter", "0ms", "links", "peers-in"));
         }
 

@@ -1,6 +1,5 @@
 package io.schism.nemesis.run;
 
-import org.jspecify.annotations.Nullable;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Plan;
@@ -21,6 +20,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses faults while a run goes on. It takes each {@link Aim} once in a round, in an order drawn from the seed. From the second round on, those whose

@@ -8,14 +8,12 @@ import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Carries a plan out beside the workload. Every fault has a thread of its own, so that faults overlap and a slow one delays no other; a

@@ -35,7 +35,8 @@ public final class NearMisses {
             return false;
         }
         List<String> alone = info.nodes().stream()
-                .filter(node -> 2 * reached(node, info.nodes(), fault.cut()) <= info.nodes().size())
+                .filter(node -> 2 * reached(node, info.nodes(), fault.cut())
+                        <= info.nodes().size())
                 .toList();
         for (int i = history.size() - 1; i >= 0 && history.get(i).time() > begun; i--) {
             Operation answer = history.get(i);

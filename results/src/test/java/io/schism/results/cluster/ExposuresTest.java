@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 /** Each rule on a small run that has the situation, and on one that lacks a part of it. Process 0 talks to n1, 1 to n2, 2 to n3. */
 class ExposuresTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
-    private static final RunInfo INFO = new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+    private static final RunInfo INFO =
+            new RunInfo("w", "s", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
     private static final List<Link> TO_N3 = List.of(new Link("n1", "n3"), new Link("n2", "n3"));
 
     private final List<Operation> operations = new ArrayList<>();

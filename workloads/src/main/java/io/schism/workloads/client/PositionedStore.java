@@ -1,9 +1,9 @@
 package io.schism.workloads.client;
 
-import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.checkers.replay.StoreAnswer;
 import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.replay.StoreRequest.Watched;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -102,7 +102,8 @@ public final class RequestInterpreter {
     private boolean holds(Comparison comparison) {
         List<Entry> old = new ArrayList<>(keys.range(comparison.keys()));
         old.removeIf(entry -> before.containsKey(entry.key()));
-        before.forEach((key, entry) -> entry.filter(had -> comparison.keys().contains(key)).ifPresent(old::add));
+        before.forEach((key, entry) ->
+                entry.filter(had -> comparison.keys().contains(key)).ifPresent(old::add));
         return comparison.holdsForAll(old);
     }
 

@@ -1,6 +1,5 @@
 package io.schism.workloads.store;
 
-import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.checkers.replay.Comparison;
 import io.schism.checkers.replay.Comparison.Sign;
 import io.schism.checkers.replay.Entry;
@@ -14,6 +13,7 @@ import io.schism.checkers.replay.StoreRequest.Order;
 import io.schism.checkers.replay.StoreRequest.Part;
 import io.schism.checkers.replay.StoreRequest.Put;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.PositionedStore.Extra;
 import java.util.ArrayList;
@@ -93,7 +93,10 @@ final class Requests {
 
     /** One key, or a few. Each node has two such watches. */
     Watched watched() {
-        return new Watched(random.nextBoolean() ? Keys.one(KnownState.key(key())) : some(key()), random.nextBoolean(), sizes.watches() / 2);
+        return new Watched(
+                random.nextBoolean() ? Keys.one(KnownState.key(key())) : some(key()),
+                random.nextBoolean(),
+                sizes.watches() / 2);
     }
 
     private int key() {
@@ -199,7 +202,12 @@ final class Requests {
     private Comparison comparison(int key) {
         Comparison one = likely(key);
         return options.extras().contains(Extra.RANGE_COMPARISONS) && random.nextInt(8) == 0
-                ? new Comparison(one.key(), one.column(), Sign.values()[random.nextInt(4)], one.operand(), some(key).end())
+                ? new Comparison(
+                        one.key(),
+                        one.column(),
+                        Sign.values()[random.nextInt(4)],
+                        one.operand(),
+                        some(key).end())
                 : one;
     }
 

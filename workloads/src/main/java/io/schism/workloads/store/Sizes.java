@@ -23,7 +23,9 @@ record Sizes(int leases, int leaseSeconds, int keys, int steps, int watches, int
                 upTo(300, random),
                 2 + (int) (7 * Math.pow(random.nextDouble(), 2)),
                 Math.max(KnownState.KEYS, upTo(300, random)),
-                Math.max(4, upTo(100, random)), upTo(300, random), upTo(300, random));
+                Math.max(4, upTo(100, random)),
+                upTo(300, random),
+                upTo(300, random));
     }
 
     /** From 1 on; every doubling has the same chance. */

@@ -152,7 +152,8 @@ final class StoreGenerator implements Generator {
             return new StoreGenerator(options, sizes, after).next(context);
         }
         Txn txn = new Requests(after, context.random(), options, sizes).txn();
-        return new Emit(context.invocation(thread, Task.of(txn.f(), txn.json())), new StoreGenerator(options, sizes, after));
+        return new Emit(
+                context.invocation(thread, Task.of(txn.f(), txn.json())), new StoreGenerator(options, sizes, after));
     }
 
     private boolean due(int client, long time) {

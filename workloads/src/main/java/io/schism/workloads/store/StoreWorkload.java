@@ -1,6 +1,5 @@
 package io.schism.workloads.store;
 
-import io.schism.workloads.generate.Generators;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
@@ -11,6 +10,7 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.PositionedStore;
 import io.schism.workloads.client.Session;
 import io.schism.workloads.generate.Generator;
+import io.schism.workloads.generate.Generators;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,27 +1,27 @@
 package io.schism.workloads.memory;
 
-import io.schism.checkers.replay.StoreRequest.Revoke;
-import io.schism.checkers.replay.StoreRequest.Renew;
-import io.schism.checkers.replay.StoreRequest.Grant;
-import io.schism.checkers.replay.StoreRequest.Txn;
-import io.schism.checkers.replay.StoreRequest.Put;
-import io.schism.checkers.replay.StoreAnswer.Leased;
-import io.schism.workloads.client.StoreException;
-import java.util.Map;
-import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.checkers.replay.Entry;
 import io.schism.checkers.replay.Keys;
 import io.schism.checkers.replay.StoreAnswer;
 import io.schism.checkers.replay.StoreAnswer.Done;
+import io.schism.checkers.replay.StoreAnswer.Leased;
 import io.schism.checkers.replay.StoreAnswer.Told;
 import io.schism.checkers.replay.StoreRequest;
 import io.schism.checkers.replay.StoreRequest.Compact;
+import io.schism.checkers.replay.StoreRequest.Grant;
+import io.schism.checkers.replay.StoreRequest.Put;
+import io.schism.checkers.replay.StoreRequest.Renew;
+import io.schism.checkers.replay.StoreRequest.Revoke;
+import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.workloads.client.PositionedStore;
 import io.schism.workloads.client.RequestInterpreter;
 import io.schism.workloads.client.RequestInterpreter.Keyspace;
+import io.schism.workloads.client.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 

@@ -45,7 +45,7 @@ class StoreGeneratorTest {
     @Test
     void keepsAsManyLeasesAliveAsTheRunHasDrawn() {
         Context context = only(KEEPS, 8);
-        Emit sent = (Emit) new StoreGenerator(options(8, true), new Sizes(3, 3, 12, 4)).next(context);
+        Emit sent = (Emit) new StoreGenerator(options(8, true), new Sizes(3, 3, 12, 4, 1, 0)).next(context);
         List<String> asked = new ArrayList<>();
         for (long lease = 1; lease <= 10; lease++) {
             asked.add(sent.operation().f() + " " + sent.operation().value());

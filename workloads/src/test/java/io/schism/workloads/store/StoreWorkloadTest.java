@@ -2,7 +2,6 @@ package io.schism.workloads.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
@@ -13,6 +12,7 @@ import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
 import io.schism.workloads.memory.Rehearsal;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -80,7 +80,10 @@ class StoreWorkloadTest {
                 .filter(operation -> operation.process() % 132 >= clients)
                 .toList();
 
-        assertThat(bySpare).extracting(Operation::f).containsOnly("txn").hasSize(Math.min(Sizes.of(0).burst(), 49));
+        assertThat(bySpare)
+                .extracting(Operation::f)
+                .containsOnly("txn")
+                .hasSize(Math.min(Sizes.of(0).burst(), 49));
     }
 
     @Test

@@ -1,22 +1,22 @@
 package io.schism.harness.system;
 
-import java.util.function.Predicate;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.CompletionService;
-import java.util.TreeMap;
-import java.util.Comparator;
-import java.util.Collections;
 import io.schism.nemesis.target.Node;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Asks all nodes the same question at once. */

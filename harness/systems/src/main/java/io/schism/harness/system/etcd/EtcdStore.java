@@ -1,7 +1,5 @@
 package io.schism.harness.system.etcd;
 
-import io.etcd.jetcd.api.WatchCreateRequest;
-import io.schism.checkers.replay.StoreRequest.Watched;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.CampaignResponse;
@@ -29,6 +27,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.etcd.jetcd.api.lock.LockRequest;
@@ -59,6 +58,7 @@ import io.schism.checkers.replay.StoreRequest.Release;
 import io.schism.checkers.replay.StoreRequest.Renew;
 import io.schism.checkers.replay.StoreRequest.Revoke;
 import io.schism.checkers.replay.StoreRequest.Txn;
+import io.schism.checkers.replay.StoreRequest.Watched;
 import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.workloads.client.PositionedStore;
 import java.time.Duration;

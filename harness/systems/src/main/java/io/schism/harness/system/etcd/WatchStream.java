@@ -1,8 +1,5 @@
 package io.schism.harness.system.etcd;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.WatchCreateRequest;
 import io.etcd.jetcd.api.WatchGrpc;
@@ -14,8 +11,11 @@ import io.schism.harness.system.channel.PinnedChannel;
 import io.schism.workloads.client.StoreException;
 import io.schism.workloads.client.StoreException.Kind;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -65,10 +65,12 @@ final class WatchStream implements AutoCloseable {
         return open(channel, Map.of(), watches);
     }
 
-    private static WatchStream open(PinnedChannel channel, Map<String, String> headers, List<WatchCreateRequest> watches) {
+    private static WatchStream open(
+            PinnedChannel channel, Map<String, String> headers, List<WatchCreateRequest> watches) {
         WatchStream stream = new WatchStream(channel, headers);
         try {
-            watches.forEach(watch -> stream.requests.onNext(WatchRequest.newBuilder().setCreateRequest(watch).build()));
+            watches.forEach(watch -> stream.requests.onNext(
+                    WatchRequest.newBuilder().setCreateRequest(watch).build()));
             stream.awaitCreated(watches.size(), channel.deadline());
             return stream;
         } catch (StoreException e) {
@@ -96,7 +98,8 @@ final class WatchStream implements AutoCloseable {
         long end = System.nanoTime() + within.toNanos();
         for (int created = 0; created < watches; ) {
             WatchResponse message = receive(Duration.ofNanos(end - System.nanoTime()))
-                    .orElseThrow(() -> new StoreException(Kind.TIMEOUT, "no answer to a watch within " + within.toMillis() + " ms", null));
+                    .orElseThrow(() -> new StoreException(
+                            Kind.TIMEOUT, "no answer to a watch within " + within.toMillis() + " ms", null));
             if (message.getCreated()) {
                 created++;
             } else {

@@ -144,13 +144,14 @@ final class RaftSystem implements TestedSystem {
     public Optional<Node> leader(Environment environment, Duration deadline) {
         OperatorClient<PinnedChannel> operator = operator(environment);
         return NodePoll.leader(
-                environment.nodes(), node -> operator.answer(node, deadline, call -> NodeCall.inspect(call, 0)),
-        reports -> reports.values().stream()
-                .map(NodeReport::leader)
-                .filter(leader -> !leader.isEmpty())
-                .map(Node::new)
-                .filter(environment.nodes()::contains) // faults do not aim at nodes that were added
-                .toList());
+                environment.nodes(),
+                node -> operator.answer(node, deadline, call -> NodeCall.inspect(call, 0)),
+                reports -> reports.values().stream()
+                        .map(NodeReport::leader)
+                        .filter(leader -> !leader.isEmpty())
+                        .map(Node::new)
+                        .filter(environment.nodes()::contains) // faults do not aim at nodes that were added
+                        .toList());
     }
 
     /** Ratis writes the new term of a follower only when it hears of the leader, and that of a candidate when it asks for votes. */
