@@ -39,11 +39,10 @@ public enum Aim {
             new Step(0, 4000, "partition", "one", Map.of()),
             new Step(3700, 0, "reset", "all", Map.of()).optional()),
 
-    /** Its timers go on while its log stands still, as in an idle cluster. Meanwhile it is deposed. */
+    /** Its timers go on while all that waits for its log stands still. It is deposed meanwhile, and two more seconds pass. */
     STALLED_LEADER(
             "disks that failed or were slow",
-            new Step(0, 3500, "disk", "slow-fsync", Map.of("target", "leader", "delay", "3500ms")),
-            new Step(400, 2400, "partition", "leader", Map.of()).optional()),
+            new Step(0, 4600, "disk", "slow-fsync", Map.of("target", "leader", "delay", "4600ms"))),
 
     /** It hears the others later and later, but never nothing. So it takes itself for the leader for seconds after nobody hears it any more. */
     FADING_LEADER(
@@ -90,6 +89,11 @@ public enum Aim {
     /** Whether the whole cluster has to start again, which can take the rest of a run. */
     boolean stopsAll() {
         return this == POWER_FAILURE || this == ALL_KILLED;
+    }
+
+    /** Whether a node has to start again. */
+    boolean kills() {
+        return stopsAll() || this == KILLED_LEADER;
     }
 
     /** Whether it takes too long for the first round, which has to fit into 30 s. */

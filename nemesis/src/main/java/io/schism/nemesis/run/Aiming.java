@@ -40,6 +40,12 @@ public final class Aiming {
     /** The stop of all nodes begins so long before the end of the run at the latest. The final reads show what it has lost. */
     private static final Duration LAST_AIM = Duration.ofSeconds(2);
 
+    /** How long to wait for a node that starts. Without it, the next aim would take the majority away. */
+    private static final Duration RESTART = Duration.ofSeconds(10);
+
+    /** How long to wait for a node that is only behind. On a busy machine it has to catch up during the next aim. */
+    private static final Duration CATCH_UP = Duration.ofMillis(1200);
+
     private final Map<Aim, List<Aim.Step>> possible = new EnumMap<>(Aim.class);
     private final List<Repertoire.LeftOut> leftOut = new ArrayList<>();
     private final Map<Aim, Integer> misses = new EnumMap<>(Aim.class);
@@ -101,9 +107,9 @@ public final class Aiming {
         return quiet;
     }
 
-    /** Until when to wait for the cluster to recover: as long as {@code wished}, but the stop of all nodes must still fit into the run. */
-    Duration waitsUntil(Duration wished) {
-        return Collections.min(List.of(wished, limit(false)));
+    /** Until when at most to wait for the cluster to recover from the aim that has ended now. The stop of all nodes must still fit into the run. */
+    Duration waitsUntil(Duration now) {
+        return Collections.min(List.of(now.plus(last != null && last.kills() ? RESTART : CATCH_UP), limit(false)));
     }
 
     /** When an aim must be over. The stop of all nodes keeps its room, even if a busy machine has slowed the others down. */
@@ -136,7 +142,8 @@ public final class Aiming {
             Aim aim = round.remove();
             Duration now = clock.get();
             Plan plan = plan(aim, now);
-            if (plan.end().compareTo(limit(aim.stopsAll())) <= 0) {
+            boolean stopsTwice = aim.stopsAll() && aim == last && possible.size() > 1;
+            if (!stopsTwice && plan.end().compareTo(limit(aim.stopsAll())) <= 0) {
                 last = aim;
                 lastBegun = now;
                 faults += plan.faults().size();
@@ -155,7 +162,8 @@ public final class Aiming {
         aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.situation()))
                 .thenComparing(aim -> !(aim.slow() && rounds == 2))
                 .thenComparing(Aim::stopsAll)
-                // A node may start slowly. A run that is too short for a round must not always go without the kill.
+                // On a busy machine the time runs out, so the longest aim comes late. Shorter runs must not always go without these two.
+                .thenComparing(aim -> aim == Aim.STALLED_LEADER && wholeRound())
                 .thenComparing(aim -> aim == Aim.KILLED_LEADER && wholeRound()));
         aims.stream()
                 .filter(aim -> missing.contains(aim.situation()) && !aim.slow())

@@ -1,5 +1,6 @@
 package io.schism.nemesis.run;
 
+import java.util.Collections;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
@@ -25,10 +26,7 @@ public final class Nemesis implements AutoCloseable {
     static final String ENDED_FIRST = "the run ended first";
 
     /** Time for clients to come back, so that the next fault meets a cluster at work. */
-    private static final Duration BETWEEN_AIMS = Duration.ofMillis(500);
-
-    /** The next aim begins after this time even if a node stays away. */
-    private static final Duration RECOVERY = Duration.ofSeconds(10);
+    private static final Duration BETWEEN_AIMS = Duration.ofMillis(700);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
 
@@ -77,8 +75,8 @@ public final class Nemesis implements AutoCloseable {
     public void start(Aiming aiming, Aiming.Seen seen) {
         refuseSecondStart();
         launch("nemesis", () -> {
-            Duration at = aiming.begin();
-            while (!stoppedBefore(at)) {
+            boolean stopped = stoppedBefore(aiming.begin());
+            while (!stopped) {
                 Plan plan = aiming.next(this::now, seen);
                 if (plan.faults().isEmpty()) {
                     return;
@@ -86,9 +84,10 @@ public final class Nemesis implements AutoCloseable {
                 int first = threads.size();
                 dispatchInOrder(plan);
                 awaitUnlessStopped(() -> endedFrom(first));
-                Duration patience = aiming.waitsUntil(now().plus(RECOVERY));
-                awaitUnlessStopped(() -> recovered() || now().compareTo(patience) > 0);
-                at = now().plus(BETWEEN_AIMS);
+                Duration patience = aiming.waitsUntil(now());
+                Duration rested = Collections.min(List.of(now().plus(BETWEEN_AIMS), patience));
+                awaitUnlessStopped(() -> now().compareTo(rested) > 0 && (now().compareTo(patience) > 0 || recovered()));
+                stopped = stopping.getCount() == 0;
             }
         });
     }

@@ -83,14 +83,32 @@ class AimingTest {
     }
 
     @Test
-    void aNodeThatStartsSlowlyCostsNoAim() {
+    void aNodeThatStartsSlowlyDoesNotCostThePowerFailure() {
         Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
 
-        assertThat(round(aiming, 5)).extracting(PlannedFault::label).endsWith("kill:leader");
+        assertThat(round(aiming, 4)).extracting(PlannedFault::label).endsWith("kill:leader");
         Duration latest = aiming.waitsUntil(RUN).plusSeconds(1);
         assertThat(aiming.next(() -> latest, Shown.ALL).faults())
                 .extracting(PlannedFault::label)
                 .endsWith("power:all");
+    }
+
+    @Test
+    void waitsLongerForANodeThatStartsThanForOneThatIsBehind() {
+        Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
+        round(aiming, 3);
+        Duration afterOthers = aiming.waitsUntil(Duration.ZERO);
+
+        assertThat(labels(round(aiming, 1))).endsWith("kill:leader");
+        assertThat(aiming.waitsUntil(Duration.ZERO)).isGreaterThan(afterOthers);
+    }
+
+    @Test
+    void stopsAllNodesNotTwiceInARow() {
+        Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
+        round(aiming, 6);
+
+        assertThat(aiming.next(() -> RUN.minusSeconds(3), Shown.ALL)).isEqualTo(Plan.NONE);
     }
 
     @Test
