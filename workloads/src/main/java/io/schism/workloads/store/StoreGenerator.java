@@ -303,7 +303,7 @@ final class StoreGenerator implements Generator {
         if (state.lease() == 0 || (style == 1 && age > LEASE_LIFE / 5)) {
             return new Grant(random.nextBoolean() ? 2 : 8); // the one before runs out
         }
-        if (age > (style == 0 ? LEASE_LIFE : LEASE_LIFE / 10)) {
+        if (style != 1 && age > (style == 0 ? LEASE_LIFE : LEASE_LIFE / 10)) {
             return new Revoke(state.lease());
         }
         return useLease(after, state.lease(), random);
