@@ -2,6 +2,9 @@ package io.schism.harness.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.results.cluster.Cause;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
@@ -132,6 +135,17 @@ class RecognitionTest {
         assertThat(explained("etcd", serializable).bug())
                 .as("the write of 5 is lost for good")
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3.4.23, etcd-renewed-leases", "3.4.31, etcd-leases-after-pause", "3.6.18, etcd-leases-after-pause"})
+    void theVersionTellsWhichBugOfALeaderThatStoodStillEndedALease(String version, String name) {
+        RunInfo info = new RunInfo("store", "etcd", "local", List.of("n1"), 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of("version", version));
+
+        assertThat(BugLedger.all().stream()
+                        .filter(bug -> bug.signature() != null && bug.signature().cause() == Cause.Rule.LEASES_AFTER_PAUSE && bug.signature().fits(info))
+                        .map(KnownBug::name))
+                .startsWith(name);
     }
 
     @Test
