@@ -19,19 +19,25 @@ public enum Aim {
             Step.hearsLate(0, 3500, 3000).optional(),
             new Step(400, 2500, "partition", "leader", Map.of())),
 
-    /** It wakes up with requests and timers from a term that is over, and for a moment nobody can tell it so. */
+    /** It goes as a killed one does. It wakes up with requests and timers from a term that is over, and for a moment nobody can tell it so. */
     PAUSED_LEADER(
             "leaders deposed without knowing it",
-            new Step(0, 3000, "partition", "leader", Map.of()).optional(),
-            new Step(0, 2500, "pause", "leader", Map.of())),
+            new Step(0, 3400, "partition", "one-link", Map.of()).optional(),
+            new Step(200, 3200, "partition", "mute-leader", Map.of()).optional(),
+            new Step(400, 3000, "partition", "leader", Map.of()).optional(),
+            new Step(400, 2500, "pause", "leader", Map.of()),
+            Step.slowLinks(700, 1700).optional()),
 
-    /** What it sends is late, so it dies with entries that nobody else has. One of those who stand for election lacks even older ones. */
+    /**
+     * One follower misses its last commits, and can still be the first to stand for election. Then nobody hears it: it acknowledges writes whose commit nobody
+     * learns of, and dies with entries that nobody has. Slow links give clients time to ask its successor before that has committed anything.
+     */
     KILLED_LEADER(
             "writes in flight at a change of leader",
-            new Step(0, 2200, "partition", "one-link", Map.of()).optional(),
-            new Step(400, 500, "packet", "delay", Map.of("target", "leader", "delay", "300ms", "links", "peers-out"))
-                    .optional(),
-            new Step(700, 2000, "kill", "leader", Map.of())),
+            new Step(0, 2300, "partition", "one-link", Map.of()).optional(),
+            new Step(200, 2100, "partition", "mute-leader", Map.of()).optional(),
+            new Step(400, 1900, "kill", "leader", Map.of()),
+            Step.slowLinks(700, 1900).optional()),
 
     /** It is still asked, and has much to catch up with afterwards. What was sent to it meanwhile is lost with the connections, so it may need a snapshot. */
     NODE_LEFT_BEHIND(
@@ -142,6 +148,11 @@ public enum Aim {
                     "packet",
                     "delay",
                     Map.of("target", "leader", "delay", delayMillis + "ms", "jitter", "0ms", "links", "peers-in"));
+        }
+
+        /** All nodes are far apart. */
+        static Step slowLinks(int afterMillis, int holdMillis) {
+            return new Step(afterMillis, holdMillis, "packet", "delay", Map.of("target", "all", "delay", "50ms"));
         }
 
         Step optional() {

@@ -70,7 +70,7 @@ class AimingTest {
         assertThat(round)
                 .extracting(PlannedFault::label)
                 .containsOnlyOnce("pause:leader", "kill:leader", "partition:one")
-                .doesNotContain("kill:all", "partition:mute-leader")
+                .doesNotContain("kill:all", "partition:majoritys-leader")
                 .endsWith("power:all");
     }
 
@@ -86,7 +86,7 @@ class AimingTest {
     void aNodeThatStartsSlowlyDoesNotCostThePowerFailure() {
         Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
 
-        assertThat(round(aiming, 4)).extracting(PlannedFault::label).endsWith("kill:leader");
+        assertThat(labels(round(aiming, 4))).contains("kill:leader");
         Duration latest = aiming.waitsUntil(RUN).plusSeconds(1);
         assertThat(aiming.next(() -> latest, Shown.ALL).faults())
                 .extracting(PlannedFault::label)
@@ -99,7 +99,7 @@ class AimingTest {
         round(aiming, 3);
         Duration afterOthers = aiming.waitsUntil(Duration.ZERO);
 
-        assertThat(labels(round(aiming, 1))).endsWith("kill:leader");
+        assertThat(labels(round(aiming, 1))).contains("kill:leader");
         assertThat(aiming.waitsUntil(Duration.ZERO)).isGreaterThan(afterOthers);
     }
 
@@ -141,7 +141,7 @@ class AimingTest {
 
         PlannedFault again = aiming.next(() -> Duration.ZERO, new Shown(Set.of(Aim.PAUSED_LEADER.situation()), false))
                 .faults()
-                .get(1);
+                .get(3);
 
         assertThat(again.label()).isEqualTo("pause:leader");
         assertThat(again.hold()).isEqualTo(first.hold().multipliedBy(2));
