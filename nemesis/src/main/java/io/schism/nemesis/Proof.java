@@ -13,6 +13,9 @@ import java.util.Map;
  * @param measures the numbers behind the sentence, by name, values as JSON has them
  */
 public record Proof(boolean happened, boolean idle, String sentence, Map<String, Object> measures) {
+    /** A measure of a power failure: so many nanoseconds before the proof, syncs ceased to end on all of its nodes. */
+    public static final String UNSYNCED_FOR = "nanos without syncs";
+
     /** Of a fault that has something to disturb. */
     public Proof(boolean happened, String sentence, Map<String, Object> measures) {
         this(happened, false, sentence, measures);

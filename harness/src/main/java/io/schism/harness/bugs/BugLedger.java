@@ -199,7 +199,8 @@ public final class BugLedger {
                             renewed at its successor run out on its own clock, and it has them revoked. Fixed in 3.4.31 and \
                             3.5.13""")
                     .reported("etcd-io/etcd#15247", "etcd-io/etcd#12528")
-                    .recognizedBy(Signature.of(Rule.LEASES_AFTER_PAUSE, "etcd", Map.of()).fixedIn("3.4.31", "3.5.13"))
+                    .recognizedBy(Signature.of(Rule.LEASES_AFTER_PAUSE, "etcd", Map.of())
+                            .fixedIn("3.4.31", "3.5.13"))
                     .guilty(SLOW_LEADER)
                     .healthy(SLOW_LEADER + " --etcd-binary 3.5.13+")
                     .convicted(5, 5, 32),

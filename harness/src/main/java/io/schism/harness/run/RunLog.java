@@ -31,6 +31,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     private final JsonLines faults;
     private final Clock clock;
     private final AtomicLong readmissions = new AtomicLong();
+    private final UnsavedWrites unsaved = new UnsavedWrites();
     private @Nullable RoleWatch roles;
     private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
 
@@ -117,6 +119,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     /** Records an event of a fault in {@code faults.jsonl} and, if it matters to checkers, in the history. */
     void fault(FaultEvent event) {
         faults.append(event);
+        unsaved.note(event);
         if (event.what() instanceof Begun begun) {
             phase(
                     event,
@@ -142,6 +145,11 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         value.put("targets", targets.stream().map(Node::name).toList());
         value.putAll(more);
         recorder.recordNemesis(family, value);
+    }
+
+    /** The writes that a power failure of all these nodes is sure to have lost, as a violation. */
+    Optional<CheckResult> unsavedWrites(List<Node> nodes) {
+        return unsaved.in(recorder.history(), nodes);
     }
 
     /** Ends the history and returns it. */

@@ -29,6 +29,11 @@ final class RunVerdict {
         findings.add(CheckResult.unknown(what, reason));
     }
 
+    /** A violation that the history alone does not show. */
+    void found(CheckResult violation) {
+        findings.add(violation);
+    }
+
     /** The cluster was lost, which explains whatever else went wrong. */
     void lost(String why) {
         findings.add(0, CheckResult.unknown("environment", why));

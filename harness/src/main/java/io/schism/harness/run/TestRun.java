@@ -209,6 +209,7 @@ public final class TestRun {
                     + message.lines().findFirst().orElse(message);
             log.note(why + "; see its log under nodes/");
             verdict.doubt("recovery", why);
+            log.unsavedWrites(environment.nodes()).ifPresent(verdict::found);
         }
     }
 

@@ -2,9 +2,6 @@ package io.schism.harness.bugs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.schism.results.cluster.Cause;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
@@ -17,6 +14,7 @@ import io.schism.results.RoleChange;
 import io.schism.results.RoleChange.Role;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
+import io.schism.results.cluster.Cause;
 import io.schism.results.night.NightRun.Explanation;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Runs in which n3 leads term 2 and n1 leads term 3 from second 19. Process 0 talks to n1, 1 to n2, 2 to n3. Beside each known bug stand runs that look
@@ -140,10 +140,23 @@ class RecognitionTest {
     @ParameterizedTest
     @CsvSource({"3.4.23, etcd-renewed-leases", "3.4.31, etcd-leases-after-pause", "3.6.18, etcd-leases-after-pause"})
     void theVersionTellsWhichBugOfALeaderThatStoodStillEndedALease(String version, String name) {
-        RunInfo info = new RunInfo("store", "etcd", "local", List.of("n1"), 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of("version", version));
+        RunInfo info = new RunInfo(
+                "store",
+                "etcd",
+                "local",
+                List.of("n1"),
+                3,
+                1,
+                Instant.EPOCH,
+                null,
+                List.of(),
+                Map.of(),
+                Map.of("version", version));
 
         assertThat(BugLedger.all().stream()
-                        .filter(bug -> bug.signature() != null && bug.signature().cause() == Cause.Rule.LEASES_AFTER_PAUSE && bug.signature().fits(info))
+                        .filter(bug -> bug.signature() != null
+                                && bug.signature().cause() == Cause.Rule.LEASES_AFTER_PAUSE
+                                && bug.signature().fits(info))
                         .map(KnownBug::name))
                 .startsWith(name);
     }

@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
  * fault; started again on what is left.
  *
  * <h2>Failure modes</h2>
- * The proof is that the loss was carried out on every node. It may be of no bytes: a careful system loses none.
+ * The proof is that the loss was carried out on every node. It may be of no bytes: a careful system loses none. It also says since when no sync could end.
  */
 record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses processes) implements Fault {
     private static final Duration MOMENT = Duration.ofMillis(300);
@@ -65,6 +65,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
     @Override
     public Healing inject() {
         PerNode<Impaired> stalled = PerNode.of(nodes, node -> disks.impair(node, new SlowSync(NEVER)));
+        long since = System.nanoTime();
         try {
             awaitMoment();
             PerNode<Hold> dead = PerNode.of(nodes, processes::kill);
@@ -76,7 +77,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
                 throw e;
             }
             // Closing stalled again does nothing, unless it failed before.
-            return Healing.of(() -> proof(lost), () -> {
+            return Healing.of(() -> proof(lost, since), () -> {
                 stalled.close();
                 dead.close();
             });
@@ -92,9 +93,10 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
         }
     }
 
-    private Proof proof(Map<Node, Long> lost) {
+    private Proof proof(Map<Node, Long> lost, long stalledSince) {
         Map<String, Object> measures = new LinkedHashMap<>();
         lost.forEach((node, bytes) -> measures.put(node.name(), bytes));
+        measures.put(Proof.UNSYNCED_FOR, System.nanoTime() - stalledSince);
         String words = lost.entrySet().stream()
                 .map(entry -> String.format(Locale.ROOT, "%,d of %s", entry.getValue(), entry.getKey()))
                 .collect(Collectors.joining(", "));

@@ -162,7 +162,8 @@ public final class Aiming {
         aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.situation()))
                 .thenComparing(aim -> !(aim.slow() && rounds == 2))
                 .thenComparing(Aim::stopsAll)
-                // On a busy machine the time runs out, so the longest aim comes late. Shorter runs must not always go without these two.
+                // On a busy machine the time runs out, so the longest aim comes late. Shorter runs must not always go
+                // without these two.
                 .thenComparing(aim -> aim == Aim.STALLED_LEADER && wholeRound())
                 .thenComparing(aim -> aim == Aim.KILLED_LEADER && wholeRound()));
         aims.stream()

@@ -1,6 +1,5 @@
 package io.schism.nemesis.run;
 
-import java.util.Collections;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
@@ -8,6 +7,7 @@ import io.schism.nemesis.run.FaultEvent.Planned;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
