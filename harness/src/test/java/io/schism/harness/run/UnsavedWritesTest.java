@@ -2,7 +2,6 @@ package io.schism.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -11,6 +10,7 @@ import io.schism.nemesis.Proof;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.target.Node;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -162,6 +162,8 @@ public final class Aiming {
         aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.situation()))
                 .thenComparing(aim -> !(aim.slow() && rounds == 2))
                 .thenComparing(Aim::stopsAll)
+                // A short run has time for few aims, and this one finds most.
+                .thenComparing(aim -> aim != Aim.CUT_LEADER || wholeRound())
                 // On a busy machine the time runs out, so the longest aim comes late. Shorter runs must not always go
                 // without these two.
                 .thenComparing(aim -> aim == Aim.STALLED_LEADER && wholeRound())

@@ -120,6 +120,14 @@ class AimingTest {
                 .endsWith("power:all");
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    void aShortRunBeginsWithADeposedLeader(long seed) {
+        Aiming aiming = new Aiming(catalog, cluster.allControls(), Duration.ofSeconds(12), seed);
+
+        assertThat(labels(round(aiming, 1))).containsExactly("packet:delay", "partition:leader");
+    }
+
     @Test
     void theSeedDecidesTheOrder() {
         List<PlannedFault> first = round(new Aiming(catalog, cluster.allControls(), RUN, 1), 6);
