@@ -91,7 +91,7 @@ class StoreWorkloadTest {
         CheckResult result = Rehearsal.judge(new StoreWorkload(), play(Set.of(), Bug.LEASES_NEVER_END));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("had renewed lease", "its key left");
+        assertThat(result.reason()).contains("had renewed lease", "was still there");
     }
 
     @Test
