@@ -71,9 +71,13 @@ final class Requests {
      * a store could forget everything.
      */
     Compact compact() {
-        Entry some = known.newest[random.nextInt(KnownState.KEYS)];
-        boolean deletion = some != null && some.deleted() && some.modified() <= known.told();
-        return new Compact(Math.max(1, deletion ? some.modified() : known.told() - random.nextInt(20)));
+        long deletion = 0;
+        for (Entry entry : known.newest) {
+            if (entry != null && entry.deleted() && entry.modified() <= known.told()) {
+                deletion = Math.max(deletion, entry.modified());
+            }
+        }
+        return new Compact(deletion > known.compacted && random.nextBoolean() ? deletion : Math.max(1, known.told() - random.nextInt(20)));
     }
 
     /** A request that reads this key, perhaps with others, alone or in a transaction. */
