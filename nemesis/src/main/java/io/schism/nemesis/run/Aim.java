@@ -41,7 +41,7 @@ public enum Aim {
 
     /** It is still asked, and has much to catch up with afterwards. What was sent to it meanwhile is lost with the connections, so it may need a snapshot. */
     NODE_LEFT_BEHIND(
-            "reads at a node that lacked newer writes",
+            "snapshots installed",
             new Step(0, 4000, "partition", "one", Map.of()),
             new Step(3700, 0, "reset", "all", Map.of()).optional()),
 
