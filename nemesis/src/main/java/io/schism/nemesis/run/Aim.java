@@ -45,10 +45,11 @@ public enum Aim {
             new Step(0, 4000, "partition", "one", Map.of()),
             new Step(3700, 0, "reset", "all", Map.of()).optional()),
 
-    /** Its timers go on while all that waits for its log stands still. It is deposed meanwhile, and two more seconds pass. */
+    /** Its timers go on while all that waits for its log stands still. A short cut deposes it, and two more seconds pass. */
     STALLED_LEADER(
             "disks that failed or were slow",
-            new Step(0, 4600, "disk", "slow-fsync", Map.of("target", "leader", "delay", "4600ms"))),
+            new Step(0, 4600, "disk", "slow-fsync", Map.of("target", "leader", "delay", "4600ms")),
+            new Step(400, 1500, "partition", "leader", Map.of()).optional()),
 
     /** It hears the others later and later, but never nothing. So it takes itself for the leader for seconds after nobody hears it any more. */
     FADING_LEADER(

@@ -164,9 +164,7 @@ public final class Aiming {
                 .thenComparing(Aim::stopsAll)
                 // A short run has time for few aims, and this one finds most.
                 .thenComparing(aim -> aim != Aim.CUT_LEADER || wholeRound())
-                // On a busy machine the time runs out, so the longest aim comes late. Shorter runs must not always go
-                // without these two.
-                .thenComparing(aim -> aim == Aim.STALLED_LEADER && wholeRound())
+                // A node may start slowly. A run that is too short for a round must not always go without the kill.
                 .thenComparing(aim -> aim == Aim.KILLED_LEADER && wholeRound()));
         aims.stream()
                 .filter(aim -> missing.contains(aim.situation()) && !aim.slow())

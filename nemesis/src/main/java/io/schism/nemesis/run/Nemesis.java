@@ -69,7 +69,7 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Starts to carry out one aim after the other and returns at once. Each begins when the one before is healed and the cluster has recovered. Its
+     * Starts to carry out one aim after the other and returns at once. Each begins when the one before is healed and the cluster has recovered, or has had its time for that. Its
      * faults are told as planned then, so the events are a plan that can be repeated.
      */
     public void start(Aiming aiming, Aiming.Seen seen) {

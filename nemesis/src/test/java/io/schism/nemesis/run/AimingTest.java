@@ -86,7 +86,7 @@ class AimingTest {
     void aNodeThatStartsSlowlyDoesNotCostThePowerFailure() {
         Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
 
-        assertThat(labels(round(aiming, 4))).contains("kill:leader");
+        assertThat(labels(round(aiming, 5))).contains("kill:leader");
         Duration latest = aiming.waitsUntil(RUN).plusSeconds(1);
         assertThat(aiming.next(() -> latest, Shown.ALL).faults())
                 .extracting(PlannedFault::label)
@@ -96,7 +96,7 @@ class AimingTest {
     @Test
     void waitsLongerForANodeThatStartsThanForOneThatIsBehind() {
         Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
-        round(aiming, 3);
+        round(aiming, 4);
         Duration afterOthers = aiming.waitsUntil(Duration.ZERO);
 
         assertThat(labels(round(aiming, 1))).contains("kill:leader");
