@@ -77,7 +77,10 @@ final class Requests {
                 deletion = Math.max(deletion, entry.modified());
             }
         }
-        return new Compact(deletion > known.compacted && random.nextBoolean() ? deletion : Math.max(1, known.told() - random.nextInt(20)));
+        return new Compact(
+                deletion > known.compacted && random.nextBoolean()
+                        ? deletion
+                        : Math.max(1, known.told() - random.nextInt(20)));
     }
 
     /** A request that reads this key, perhaps with others, alone or in a transaction. */
