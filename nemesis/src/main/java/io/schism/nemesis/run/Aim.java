@@ -19,7 +19,7 @@ public enum Aim {
             Step.hearsLate(0, 3500, 3000).optional(),
             new Step(400, 2500, "partition", "leader", Map.of())),
 
-    /** It goes as a killed one does. It wakes up with requests and timers from a term that is over, and for a moment nobody can tell it so. */
+    /** As {@link #KILLED_LEADER}, but paused. It wakes up with requests and timers from a term that is over, and for a moment nobody can tell it so. */
     PAUSED_LEADER(
             "leaders deposed without knowing it",
             new Step(0, 3400, "partition", "one-link", Map.of()).optional(),

@@ -162,7 +162,7 @@ final class EtcdStore implements PositionedStore {
             // etcd keeps watches of keys and those of ranges apart.
             watches.add(watch(i % 2 == 0 ? Keys.one("idle" + i) : Keys.prefix("idle" + i), from, false));
         }
-        // It is now the first, now the seventeenth.
+        // Its place among them varies, so that it can meet a limit on their number.
         watches.add((int) (from % (watches.size() + 1)), watch(watched.keys(), from, watched.previous()));
         return feed(WatchStream.open(channel, watches));
     }
