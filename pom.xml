@@ -43,7 +43,9 @@
     <testcontainers.version>2.0.5</testcontainers.version>
     <docker-java.version>3.7.1</docker-java.version>
     <!-- docker-java's own, used for certificates, too. -->
-    <bouncycastle.version>1.82</bouncycastle.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <!-- Overrides the version that gRPC brings, which has published advisories. -->
+    <netty.version>4.1.141.Final</netty.version>
     <jnr-ffi.version>2.2.16</jnr-ffi.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <jnr-fuse.version>0.5.8</jnr-fuse.version>
@@ -72,6 +74,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
