@@ -52,6 +52,7 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <sat4j.version>2.3.6</sat4j.version>
     <jmustache.version>1.16</jmustache.version>
     <d3.version>7.9.0</d3.version>
     <slf4j.version>2.0.17</slf4j.version>
@@ -62,6 +63,7 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <commons-statistics.version>1.3</commons-statistics.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <jmh.version>1.37</jmh.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -140,6 +142,16 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-statistics-distribution</artifactId>
         <version>${commons-statistics.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.ow2.sat4j</groupId>
+        <artifactId>org.ow2.sat4j.core</artifactId>
+        <version>${sat4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.networknt</groupId>
+        <artifactId>json-schema-validator</artifactId>
+        <version>${json-schema-validator.version}</version>
       </dependency>
       <dependency>
         <groupId>com.samskivert</groupId>
