@@ -1,0 +1,65 @@
+package io.schism.checkers.history;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Classifies client operations for throughput, latency, unavailability and coverage. */
+public enum OperationKind {
+    /** Returns data and cannot change it. */
+    READ,
+    /** May change data. An operation with an unrecognized name is a write. */
+    WRITE,
+    /**
+     * Supports the workload without reading or writing data: a watch poll, a keep-alive, a compaction. A watch poll
+     * completes even when the cluster is down, and its duration is the poll interval, so bookkeeping counts neither as
+     * a success nor as throughput nor as a latency sample.
+     */
+    BOOKKEEPING;
+
+    private static final Set<String> READS =
+            Set.of("read", "r", "get", "list", "poll", "discover", "observe", "inspect", "check");
+    private static final Set<String> BOOKKEEPING_NAMES =
+            Set.of("changes", "watch", "follow", "cached-list", "renew", "keep-alive", "compact", "assign");
+
+    /** Returns the stable id used in files: {@code read}, {@code write} or {@code bookkeeping}. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Returns the kind of an operation. A transaction is a read if all of its steps, in every branch, are reads.
+     *
+     * @param invocation the invocation; the completion of a transaction may not contain its steps
+     */
+    public static OperationKind of(Operation invocation) {
+        String f = invocation.f();
+        if (BOOKKEEPING_NAMES.contains(f)) {
+            return BOOKKEEPING;
+        }
+        return READS.contains(f) || (f.equals("txn") && onlyReads(invocation.value())) ? READ : WRITE;
+    }
+
+    /** Returns whether an invocation asks for a serializable read, which a node serves without a quorum. */
+    public static boolean isLocalRead(Operation invocation) {
+        return invocation.value() instanceof Map<?, ?> request && Boolean.TRUE.equals(request.get("serializable"));
+    }
+
+    private static boolean onlyReads(@Nullable Object txn) {
+        if (txn instanceof Map<?, ?> branches) {
+            return Stream.of(branches.get("then"), branches.get("else"))
+                    .allMatch(branch -> branch == null || onlyReads(branch));
+        }
+        return txn instanceof List<?> steps && steps.stream().allMatch(OperationKind::isReadStep);
+    }
+
+    private static boolean isReadStep(@Nullable Object step) {
+        return step instanceof List<?> parts
+                && parts.size() > 1
+                && (READS.contains(String.valueOf(parts.get(0)))
+                        || ("txn".equals(parts.get(0)) && onlyReads(parts.get(1))));
+    }
+}
