@@ -9,6 +9,7 @@ import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.replica.ReplicaWatch;
 import io.schism.harness.run.replica.RoleWatch;
 import io.schism.harness.system.TestedSystem;
+import io.schism.nemesis.Coverage;
 import io.schism.nemesis.run.Aiming;
 import io.schism.nemesis.run.FaultEvent;
 import io.schism.nemesis.run.FaultEvent.Begun;
@@ -87,7 +88,8 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     }
 
     /** Starts to poll the nodes for their state, and records their answers; null when the system does not offer {@link Replica}. */
-    @Nullable ReplicaWatch watch(TestedSystem system, Environment environment) {
+    @Nullable
+    ReplicaWatch watch(TestedSystem system, Environment environment) {
         return system.abilities().contains(Replica.class)
                 ? ReplicaWatch.start(system, environment, clock::nanos, directory.replicasFile())
                 : null;
@@ -165,7 +167,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     }
 
     @Override
-    public Set<String> missing() {
+    public Set<Coverage> missing() {
         return exposures().never(recorder.history());
     }
 

@@ -68,7 +68,7 @@ class StoreRunTest {
                 .isNotEmpty()
                 .hasSameSizeAs(outcome.record().faults());
         assertThat(Exposures.counted(outcome.result()).keySet())
-                .containsAll(Stream.of(Aim.values()).map(Aim::situation).toList());
+                .containsAll(Stream.of(Aim.values()).map(Aim::coverage).toList());
     }
 
     @Test

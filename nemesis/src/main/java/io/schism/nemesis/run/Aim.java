@@ -1,5 +1,6 @@
 package io.schism.nemesis.run;
 
+import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.target.Control;
 import java.util.List;
@@ -15,13 +16,13 @@ import java.util.stream.Stream;
 public enum Aim {
     /** It is cut off, and the others elect another. What they answered before reaches it afterwards, ahead of the news. */
     CUT_LEADER(
-            "reads at a deposed leader",
+            Coverage.STALE_LEADER_READ,
             Step.hearsLate(0, 3500, 3000).optional(),
             new Step(400, 2500, "partition", "leader", Map.of())),
 
     /** As {@link #KILLED_LEADER}, but paused. It wakes up with requests and timers from a term that is over, and for a moment nobody can tell it so. */
     PAUSED_LEADER(
-            "leaders deposed without knowing it",
+            Coverage.STALE_LEADER,
             new Step(0, 3400, "partition", "one-link", Map.of()).optional(),
             new Step(200, 3200, "partition", "mute-leader", Map.of()).optional(),
             new Step(400, 3000, "partition", "leader", Map.of()).optional(),
@@ -33,7 +34,7 @@ public enum Aim {
      * learns of, and dies with entries that nobody has. Slow links give clients time to ask its successor before that has committed anything.
      */
     KILLED_LEADER(
-            "writes in flight at a change of leader",
+            Coverage.WRITE_IN_FLIGHT,
             new Step(0, 2300, "partition", "one-link", Map.of()).optional(),
             new Step(200, 2100, "partition", "mute-leader", Map.of()).optional(),
             new Step(400, 1900, "kill", "leader", Map.of()),
@@ -41,19 +42,19 @@ public enum Aim {
 
     /** It is still asked, and has much to catch up with afterwards. What was sent to it meanwhile is lost with the connections, so it may need a snapshot. */
     NODE_LEFT_BEHIND(
-            "snapshots installed",
+            Coverage.SNAPSHOT_INSTALLED,
             new Step(0, 4000, "partition", "one", Map.of()),
             new Step(3700, 0, "reset", "all", Map.of()).optional()),
 
     /** Its timers go on while all that waits for its log stands still. A short cut deposes it, and two more seconds pass. */
     STALLED_LEADER(
-            "disks that failed or were slow",
+            Coverage.DISK_FAULT,
             new Step(0, 4600, "disk", "slow-fsync", Map.of("target", "leader", "delay", "4600ms")),
             new Step(400, 1500, "partition", "leader", Map.of()).optional()),
 
     /** It hears the others later and later, but never nothing. So it takes itself for the leader for seconds after nobody hears it any more. */
     FADING_LEADER(
-            "reads at a deposed leader",
+            Coverage.STALE_LEADER_READ,
             Step.hearsLate(0, 11_500, 800),
             Step.hearsLate(900, 10_600, 800),
             Step.hearsLate(1800, 9700, 800),
@@ -64,29 +65,29 @@ public enum Aim {
 
     /** It is still writing entries of a leader that is deposed meanwhile. With five nodes it is cut off together with that leader. */
     SLOW_FOLLOWER(
-            "disks that failed or were slow",
+            Coverage.DISK_FAULT,
             new Step(0, 6000, "disk", "slow-fsync", Map.of("target", "follower", "delay", "4s")),
             new Step(400, 2500, "partition", "majoritys-leader", Map.of())),
 
     /** It meets the cluster at full speed. No sync ends in its first moment, so whatever is acknowledged before its sync is lost. */
-    POWER_FAILURE("writes acknowledged just before a power failure", new Step(0, 300, "power", "all", Map.of())),
+    POWER_FAILURE(Coverage.WRITE_BEFORE_POWER_FAILURE, new Step(0, 300, "power", "all", Map.of())),
 
     /** All that is only in memory is lost. A power failure does that, too. */
-    ALL_KILLED("stops of all nodes at once", new Step(0, 300, "kill", "all", Map.of()));
+    ALL_KILLED(Coverage.FULL_CLUSTER_STOP, new Step(0, 300, "kill", "all", Map.of()));
 
-    private final String situation;
+    private final Coverage coverage;
 
     @SuppressWarnings("ImmutableEnumChecker") // List.of and Map.of
     private final List<Step> steps;
 
-    Aim(String situation, Step... steps) {
-        this.situation = situation;
+    Aim(Coverage coverage, Step... steps) {
+        this.coverage = coverage;
         this.steps = List.of(steps);
     }
 
-    /** The situation, by the name under which the exposures of a run count it. */
-    public String situation() {
-        return situation;
+    /** Returns the coverage item that this scenario is meant to produce. */
+    public Coverage coverage() {
+        return coverage;
     }
 
     List<Step> steps() {

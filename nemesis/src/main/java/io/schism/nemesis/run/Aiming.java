@@ -1,5 +1,6 @@
 package io.schism.nemesis.run;
 
+import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.schedule.Plan;
@@ -64,8 +65,8 @@ public final class Aiming {
 
     /** What the record of the run shows so far. Asked on a thread of the nemesis. */
     public interface Seen {
-        /** The situations that the run could show and has not shown yet. */
-        Set<String> missing();
+        /** Returns the coverage items that the run can observe but that have not occurred yet. */
+        Set<Coverage> missing();
 
         /** Whether a node has answered since this time of the run although its answer could have been old. */
         boolean nearMissSince(Duration time);
@@ -153,13 +154,13 @@ public final class Aiming {
         return Plan.NONE;
     }
 
-    private void beginRound(Set<String> missing) {
+    private void beginRound(Set<Coverage> missing) {
         rounds++;
         repeated = false;
         List<Aim> aims = new ArrayList<>(possible.keySet());
         aims.removeIf(aim -> aim.slow() && rounds == 1);
         Collections.shuffle(aims, random);
-        aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.situation()))
+        aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.coverage()))
                 .thenComparing(aim -> !(aim.slow() && rounds == 2))
                 .thenComparing(Aim::stopsAll)
                 // A short run has time for few aims, and this one finds most.
@@ -167,7 +168,7 @@ public final class Aiming {
                 // A node may start slowly. A run that is too short for a round must not always go without the kill.
                 .thenComparing(aim -> aim == Aim.KILLED_LEADER && wholeRound()));
         aims.stream()
-                .filter(aim -> missing.contains(aim.situation()) && !aim.slow())
+                .filter(aim -> missing.contains(aim.coverage()) && !aim.slow())
                 .forEach(aim -> misses.merge(aim, 1, Integer::sum));
         round.addAll(aims);
     }

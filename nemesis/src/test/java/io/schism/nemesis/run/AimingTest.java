@@ -2,6 +2,7 @@ package io.schism.nemesis.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.nemesis.Coverage;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
@@ -24,7 +25,7 @@ class AimingTest {
     private final FaultCatalog catalog = FaultCatalog.standard();
     private final SimulatedCluster cluster = new SimulatedCluster(3);
 
-    private record Shown(Set<String> missing, boolean nearMiss) implements Aiming.Seen {
+    private record Shown(Set<Coverage> missing, boolean nearMiss) implements Aiming.Seen {
         static final Shown ALL = new Shown(Set.of(), false);
 
         @Override
@@ -147,7 +148,7 @@ class AimingTest {
                 .findFirst()
                 .orElseThrow();
 
-        PlannedFault again = aiming.next(() -> Duration.ZERO, new Shown(Set.of(Aim.PAUSED_LEADER.situation()), false))
+        PlannedFault again = aiming.next(() -> Duration.ZERO, new Shown(Set.of(Aim.PAUSED_LEADER.coverage()), false))
                 .faults()
                 .get(3);
 

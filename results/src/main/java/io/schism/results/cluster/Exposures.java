@@ -5,12 +5,14 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
+import io.schism.nemesis.Coverage;
 import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the situations in which systems fail and that really occurred in a run: what a <i>valid</i> is worth. It judges nothing, so its own verdict is
- * always valid. The details have a number for each situation, or null where the record of the run cannot show it.
+ * Reports the {@link Coverage} of a run. Its own verdict is always valid. The details map each {@link Coverage#id()}
+ * to a count, or to null if the run cannot observe that item.
  *
  * @param info how the run was started
  * @param faults the faults of the run
@@ -44,59 +46,83 @@ public record Exposures(
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Situations situations = new Situations(new RunRecord(info, history, faults, null, List.of(), roles), snapshots);
-        Map<String, @Nullable Object> details = new LinkedHashMap<>(situations.counted());
-        return CheckResult.of(NAME, Verdict.VALID, sentence(details), details);
+        Map<Coverage, @Nullable Long> counts = count(history);
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        counts.forEach((item, count) -> details.put(item.id(), count));
+        return CheckResult.of(NAME, Verdict.VALID, sentence(counts), details);
     }
 
-    /** The situations that the record could show and does not. The run may still be going on. */
-    public Set<String> never(History history) {
-        return check(history, Budget.ofDefaults()).details().entrySet().stream()
+    private Map<Coverage, @Nullable Long> count(History history) {
+        return new Situations(new RunRecord(info, history, faults, null, List.of(), roles), snapshots).counted();
+    }
+
+    /** Returns the items that the run can observe but that have not occurred. The run may still be in progress. */
+    public Set<Coverage> never(History history) {
+        return count(history).entrySet().stream()
                 .filter(counted -> Long.valueOf(0).equals(counted.getValue()))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
     }
 
-    /** What the result of a whole run says it was exposed to, in a sentence; empty for runs of older versions. */
+    /** Describes the coverage in the result of a whole run; empty if the result has none. */
     public static Optional<String> in(@Nullable CheckResult run) {
         return counted(run).isEmpty() ? Optional.empty() : Optional.of(sentence(counted(run)));
     }
 
-    /** The situations in the result of a whole run, each with a number, or null where it cannot be seen. */
-    public static Map<String, @Nullable Object> counted(@Nullable CheckResult run) {
-        return run == null
-                ? Map.of()
-                : run.parts().stream()
-                        .filter(part -> part.checker().equals(NAME))
-                        .map(CheckResult::details)
-                        .findFirst()
-                        .orElse(Map.of());
+    /**
+     * Returns the coverage in the result of a whole run, in the order of {@link Coverage}. An item that the run could
+     * not observe maps to null. Accepts legacy keys and ignores unknown ones.
+     */
+    public static Map<Coverage, @Nullable Long> counted(@Nullable CheckResult run) {
+        Map<Coverage, @Nullable Long> counts = new EnumMap<>(Coverage.class);
+        for (CheckResult part : run == null ? List.<CheckResult>of() : run.parts()) {
+            if (part.checker().equals(NAME)) {
+                part.details()
+                        .forEach((key, count) -> Coverage.fromKey(key)
+                                .ifPresent(item ->
+                                        counts.put(item, count instanceof Number n ? (Long) n.longValue() : null)));
+            }
+        }
+        return counts;
     }
 
-    /** {@code "12 reads at a deposed leader, 4 changes of leader; never: snapshots installed; cannot be seen: …"}. */
-    public static String sentence(Map<String, ? extends @Nullable Object> counted) {
-        List<String> seen = new ArrayList<>();
-        List<String> never = new ArrayList<>();
-        List<String> hidden = new ArrayList<>();
-        counted.forEach((situation, times) -> {
-            if (!(times instanceof Number number)) {
-                hidden.add(situation);
-            } else if (number.longValue() == 0) {
-                never.add(situation);
-            } else {
-                seen.add(Amounts.count(number.longValue()) + " "
-                        + (number.longValue() == 1 ? Situations.one(situation) : situation));
+    /** Returns the items that did not occur and those that cannot be observed, as up to two phrases. */
+    public static List<String> gaps(Map<Coverage, @Nullable Long> counts) {
+        List<String> missed = new ArrayList<>();
+        List<String> unobservable = new ArrayList<>();
+        counts.forEach((item, count) -> {
+            if (count == null) {
+                unobservable.add(item.label());
+            } else if (count == 0) {
+                missed.add(item.label());
             }
         });
-        return (seen.isEmpty() ? "no situation in which systems fail" : some(seen))
-                + (never.isEmpty() ? "" : "; never: " + some(never))
-                + (hidden.isEmpty() ? "" : "; cannot be seen: " + some(hidden));
+        List<String> phrases = new ArrayList<>();
+        if (!missed.isEmpty()) {
+            phrases.add("not covered: " + some(missed));
+        }
+        if (!unobservable.isEmpty()) {
+            phrases.add("not observable: " + some(unobservable));
+        }
+        return phrases;
+    }
+
+    private static String sentence(Map<Coverage, @Nullable Long> counts) {
+        List<String> covered = new ArrayList<>();
+        counts.forEach((item, count) -> {
+            if (count != null && count > 0) {
+                covered.add(Amounts.count(count) + " " + item.label(count));
+            }
+        });
+        List<String> phrases = new ArrayList<>(gaps(counts));
+        phrases.add(0, covered.isEmpty() ? "none" : some(covered));
+        return String.join("; ", phrases);
     }
 
     private static String some(List<String> situations) {
         int left = situations.size() - NAMED;
         return left <= 1
                 ? String.join(", ", situations)
-                : String.join(", ", situations.subList(0, NAMED)) + " and " + left + " others";
+                : String.join(", ", situations.subList(0, NAMED)) + " and " + left + " more";
     }
 }

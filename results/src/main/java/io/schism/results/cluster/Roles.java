@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /** Which node had which role when. A paused node keeps its role, a killed one loses it. */
@@ -30,10 +29,8 @@ final class Roles {
             List<RoleChange> changes = run.roles().stream()
                     .filter(change -> change.node().equals(node))
                     .toList();
-            List<Long> deaths = run.faults().stream()
-                    .filter(fault -> fault.down().contains(node) && !pauses(fault))
-                    .map(FaultWindow::begun)
-                    .filter(Objects::nonNull)
+            List<FaultWindow> deaths = run.faults().stream()
+                    .filter(fault -> fault.begun() != null && fault.down().contains(node))
                     .toList();
             roles.spans.put(node, spans(changes, deaths, end));
         }
@@ -45,7 +42,28 @@ final class Roles {
         return fault.fault().equals("pause") || fault.fault().equals("freeze");
     }
 
-    private static List<Span> spans(List<RoleChange> changes, List<Long> deaths, long end) {
+    /** Returns whether the fault kills its nodes and starts them again during its injection. */
+    static boolean restartsAtOnce(FaultWindow fault) {
+        return fault.fault().equals("restart") || fault.fault().equals("restore");
+    }
+
+    /** Returns when the injection began. Its nodes may be dead from then on, well before the fault is recorded. */
+    static long decided(FaultWindow fault) {
+        Double injection = fault.injectionMillis();
+        return Facts.begun(fault) - (injection == null ? 0 : (long) (injection * 1e6));
+    }
+
+    /**
+     * Returns whether a fault that takes a node down may have ended the role that the node took at this time. A process
+     * survives a pause and a hung disk; it may crash on a full or read-only disk.
+     */
+    static boolean mayEnd(FaultWindow fault, long roleTaken) {
+        boolean survives = pauses(fault)
+                || (fault.fault().equals("disk") && fault.variant().equals("hung"));
+        return !survives && roleTaken < (restartsAtOnce(fault) ? decided(fault) : Facts.begun(fault));
+    }
+
+    private static List<Span> spans(List<RoleChange> changes, List<FaultWindow> deaths, long end) {
         List<Span> spans = new ArrayList<>();
         for (int i = 0; i < changes.size(); i++) {
             RoleChange change = changes.get(i);
@@ -53,7 +71,9 @@ final class Roles {
             long from = change.time();
             long next = i + 1 < changes.size() ? changes.get(i + 1).since() : end;
             long to = deaths.stream()
-                    .filter(death -> death > from && death < next)
+                    .filter(fault -> mayEnd(fault, from))
+                    .map(Facts::begun)
+                    .filter(death -> death < next)
                     .findFirst()
                     .orElse(next);
             if (role == null || (to <= from && i + 1 < changes.size())) {

@@ -1,7 +1,8 @@
 package io.schism.results.cluster;
 
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.StoreRequest;
+import io.schism.checkers.history.OperationKind;
+import io.schism.nemesis.Coverage;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.Node;
 import io.schism.results.FaultWindow;
@@ -10,9 +11,11 @@ import io.schism.results.cluster.Diagram.Span;
 import io.schism.results.cluster.Roles.Reign;
 import io.schism.results.figures.RecordedCall;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,26 +26,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The situations in which systems fail, and how to see each of them in a run. A rule counts only what the record proves. The most telling ones come first,
- * because sentences name only the first few.
+ * The rules that count each {@link Coverage} item. A rule counts only what the recorded run proves.
  */
 final class Situations {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
-    private static final Set<String> READS = Set.of("read", "get", "list", "poll");
-    private static final Set<String> WRITES = Set.of(
-            "write",
-            "cas",
-            "put",
-            "delete",
-            "add",
-            "append",
-            "transfer",
-            "enqueue",
-            "dequeue",
-            "create",
-            "update",
-            "grant",
-            "revoke");
+    /** Faults that keep a process dead until they are healed. Other faults can take a node down without killing it. */
+    private static final Set<String> KILLS = Set.of("kill", "terminate", "power", "memory", "damage");
 
     private final RunRecord run;
     private final @Nullable Long snapshots;
@@ -69,64 +58,64 @@ final class Situations {
         this.roles = Roles.of(run, end);
         this.led = roles.reigns().stream().map(this::led).toList();
         for (RecordedCall call : calls) {
-            Operation asked = call.invocation();
-            boolean txn = asked.f().equals("txn");
-            if (READS.contains(asked.f()) || (txn && readOnly(asked.value()))) {
+            OperationKind kind = OperationKind.of(call.invocation());
+            // A serializable read may be stale, so it tests nothing at a stale or isolated node.
+            if (kind == OperationKind.READ && sent(call) && !OperationKind.isLocalRead(call.invocation())) {
                 reads.add(call);
-            } else if (txn || WRITES.contains(asked.f())) {
+            } else if (kind == OperationKind.WRITE && call.asked()) {
                 writes.add(call);
             }
         }
     }
 
-    /** By situation, in the plural: how often it occurred, or null when this run cannot show it. */
-    Map<String, @Nullable Long> counted() {
+    /** Returns whether the request may have reached a node. */
+    private static boolean sent(RecordedCall call) {
+        return call.asked() && !call.errorKind().equals("not-sent");
+    }
+
+    /** Returns how often each item occurred, or null if this run cannot observe it. */
+    Map<Coverage, @Nullable Long> counted() {
         boolean leaders = !run.roles().isEmpty();
         boolean nodes = run.info().knowsNodes();
-        Map<String, @Nullable Long> counted = new LinkedHashMap<>();
-        counted.put("reads at a deposed leader", seen(leaders && nodes, this::readsAtDeposedLeader));
-        counted.put("writes in flight at a change of leader", seen(leaders, this::writesAtChangeOfLeader));
-        counted.put("reads at a node that lacked newer writes", seen(nodes, this::readsAtIsolatedNode));
-        counted.put("writes acknowledged just before a power failure", writesBeforePowerFailure());
-        counted.put("snapshots installed", snapshots);
-        counted.put("leases older than the leader", seen(leaders, this::leasesOlderThanLeader));
-        counted.put("resumptions of a watch after a gap", seen(nodes, this::watchesResumed));
-        counted.put("changes of members", times(fault -> fault.fault().equals("membership")));
-        counted.put("changes of leader", seen(leaders, () -> changes().size()));
+        Map<Coverage, @Nullable Long> counted = new EnumMap<>(Coverage.class);
+        counted.put(Coverage.STALE_LEADER_READ, seen(leaders && nodes, this::readsAtDeposedLeader));
+        counted.put(Coverage.WRITE_IN_FLIGHT, seen(leaders, this::writesAtChangeOfLeader));
+        counted.put(Coverage.ISOLATED_NODE_READ, seen(nodes, this::readsAtIsolatedNode));
+        counted.put(Coverage.WRITE_BEFORE_POWER_FAILURE, writesBeforePowerFailure());
+        counted.put(Coverage.SNAPSHOT_INSTALLED, snapshots);
+        counted.put(Coverage.LEASE_ACROSS_LEADERS, seen(leaders, this::leasesOlderThanLeader));
+        counted.put(Coverage.WATCH_RESUMED, seen(nodes, this::watchesResumed));
+        counted.put(Coverage.MEMBERSHIP_CHANGE, times(fault -> fault.fault().equals("membership")));
+        counted.put(Coverage.LEADER_CHANGE, seen(leaders, () -> changes().size()));
+        counted.put(Coverage.STALE_LEADER, seen(leaders, () -> deposed().size()));
         counted.put(
-                "leaders deposed without knowing it",
-                seen(leaders, () -> deposed().size()));
+                Coverage.RESPONSE_AFTER_RESTART,
+                seen(
+                        nodes,
+                        () -> responsesAfter(fault -> KILLS.contains(fault.fault()) || Roles.restartsAtOnce(fault))));
+        counted.put(Coverage.RESPONSE_AFTER_PAUSE, seen(nodes, () -> responsesAfter(Roles::pauses)));
+        counted.put(Coverage.FULL_CLUSTER_STOP, fullClusterStops());
+        counted.put(Coverage.WRITE_WITHOUT_QUORUM, writesWithoutMajority());
         counted.put(
-                "answers in the second after a restart",
-                seen(nodes, () -> answersAfter(fault -> !Roles.pauses(fault))));
-        counted.put("answers in the second after a pause", seen(nodes, () -> answersAfter(Roles::pauses)));
-        counted.put("stops of all nodes at once", times(this::stopsAll));
-        counted.put("writes sent while most nodes were down", writesWithoutMajority());
-        counted.put(
-                "writes without a known outcome",
+                Coverage.INDETERMINATE_WRITE,
                 writes.stream()
                         .filter(write -> write.outcome() == Operation.Type.INFO)
                         .count());
         counted.put(
-                "compactions",
+                Coverage.COMPACTION,
                 calls.stream()
-                        .filter(call -> call.invocation().f().equals("compact") && call.outcome() == Operation.Type.OK)
-                        .count());
-        counted.put("clocks set wrong", times(fault -> fault.fault().equals("clock")));
-        counted.put(
-                "disks that failed or were slow", times(fault -> fault.fault().equals("disk")));
-        counted.put(
-                "disturbances of single packets", times(fault -> fault.fault().equals("packet")));
-        counted.put("nodes that lost all data", times(fault -> fault.fault().equals("wipe")));
-        counted.put("changes of version", times(fault -> fault.fault().equals("upgrade")));
-        counted.put("restorations from a snapshot", times(fault -> fault.fault().equals("restore")));
+                                .filter(call ->
+                                        call.invocation().f().equals("compact") && call.outcome() == Operation.Type.OK)
+                                .count()
+                        + times(fault -> fault.fault().equals("maintenance")
+                                && fault.variant().equals("compact")));
+        counted.put(Coverage.CLOCK_FAULT, times(fault -> fault.fault().equals("clock")));
+        counted.put(Coverage.DISK_FAULT, times(fault -> fault.fault().equals("disk")));
+        counted.put(Coverage.PACKET_FAULT, times(fault -> fault.fault().equals("packet")));
+        counted.put(Coverage.NODE_WIPED, times(fault -> fault.fault().equals("wipe")));
+        counted.put(Coverage.VERSION_CHANGE, times(fault -> fault.fault().equals("upgrade")));
+        counted.put(Coverage.SNAPSHOT_RESTORE, times(fault -> fault.fault().equals("restore")));
         return counted;
-    }
-
-    /** A situation that occurred once: the first noun loses its plural. */
-    static String one(String situation) {
-        int end = (situation + " ").indexOf(' ');
-        return situation.substring(0, end - 1) + situation.substring(end);
     }
 
     private static @Nullable Long seen(boolean visible, LongSupplier rule) {
@@ -135,17 +124,6 @@ final class Situations {
 
     private long times(Predicate<FaultWindow> kind) {
         return faults.stream().filter(kind).count();
-    }
-
-    private static boolean readOnly(@Nullable Object txn) {
-        if (txn instanceof List<?> steps) {
-            return steps.stream().allMatch(step -> step instanceof List<?> one && "r".equals(one.get(0)));
-        }
-        try {
-            return StoreRequest.of("txn", txn).readOnly();
-        } catch (IllegalArgumentException malformed) {
-            return false; // the checker of the workload complains
-        }
     }
 
     private String nodeOf(RecordedCall call) {
@@ -168,12 +146,6 @@ final class Situations {
         return Facts.begun(fault) <= moment && healed(fault) >= moment;
     }
 
-    /** When it began to be injected: what it stops may be dead from then on, long before it is in force. */
-    private static long decided(FaultWindow fault) {
-        Double injection = fault.injectionMillis();
-        return Facts.begun(fault) - (injection == null ? 0 : (long) (injection * 1e6));
-    }
-
     /**
      * A time in which a node led.
      *
@@ -185,9 +157,8 @@ final class Situations {
     private Led led(Reign reign) {
         Span span = reign.span();
         long death = begun.stream()
-                .filter(fault -> !Roles.pauses(fault) && fault.down().contains(reign.node()))
-                .filter(fault -> Facts.begun(fault) > span.from())
-                .mapToLong(Situations::decided)
+                .filter(fault -> fault.down().contains(reign.node()) && Roles.mayEnd(fault, span.from()))
+                .mapToLong(Roles::decided)
                 .min()
                 .orElse(Long.MAX_VALUE);
         return new Led(
@@ -196,14 +167,16 @@ final class Situations {
                 death > span.to() && roles.of(reign.node()).stream().anyMatch(next -> next.since() == span.to()));
     }
 
-    /** From the end of one leader to the beginning of the next. */
+    /** The time from the end of one node's leadership to the election of another node. */
     private record Change(long from, long to) {}
 
     private List<Change> changes() {
         List<Change> changes = new ArrayList<>();
         for (int i = 1; i < led.size(); i++) {
             long next = led.get(i).reign().span().from();
-            changes.add(new Change(Math.min(led.get(i - 1).until(), next), next));
+            if (!led.get(i).reign().node().equals(led.get(i - 1).reign().node())) {
+                changes.add(new Change(Math.min(led.get(i - 1).until(), next), next));
+            }
         }
         return changes;
     }
@@ -240,7 +213,7 @@ final class Situations {
         String node = nodeOf(call);
         return begun.stream()
                 .anyMatch(fault -> fault.down().contains(node)
-                        && decided(fault) < end(call)
+                        && Roles.decided(fault) < end(call)
                         && healed(fault) > call.invocation().time());
     }
 
@@ -252,17 +225,17 @@ final class Situations {
                         && inForce(fault, call.invocation().time()));
     }
 
+    /** Counts the writes that were open at the instant a leader stepped down, died or was superseded. */
     private long writesAtChangeOfLeader() {
         List<Change> changes = changes();
         return writes.stream()
-                .filter(write -> changes.stream()
-                        .anyMatch(change -> write.invocation().time() < change.to() && end(write) > change.from()))
+                .filter(write -> sent(write) && changes.stream().anyMatch(change -> open(write, change.from())))
                 .count();
     }
 
     /** Nothing reached the node from any other, and a write was sent and acknowledged since: it cannot know that write. */
     private long readsAtIsolatedNode() {
-        long count = 0;
+        Set<RecordedCall> found = Collections.newSetFromMap(new IdentityHashMap<>()); // partitions can overlap
         for (FaultWindow fault : faults) {
             if (!fault.fault().equals("partition")) {
                 continue; // flapping links carry something now and then
@@ -278,31 +251,32 @@ final class Situations {
                 long newer = writes.stream()
                         .filter(write ->
                                 write.invocation().time() > Facts.begun(fault) && write.outcome() == Operation.Type.OK)
+                        .filter(write -> !nodeOf(write).equals(node))
                         .mapToLong(Situations::end)
                         .min()
                         .orElse(Long.MAX_VALUE);
-                count += reads.stream()
+                reads.stream()
                         .filter(read -> read.invocation().time() > newer
                                 && read.invocation().time() < healed(fault)
                                 && nodeOf(read).equals(node)
                                 && !cutOff(read)
                                 && !stopped(read))
-                        .count();
+                        .forEach(found::add);
             }
         }
-        return count;
+        return found.size();
     }
 
     /** Nothing is synced while the power fails, which takes some time. */
     private long writesBeforePowerFailure() {
-        return faults.stream()
-                .filter(fault -> fault.fault().equals("power"))
-                .mapToLong(fault -> writes.stream()
-                        .filter(write -> write.outcome() == Operation.Type.OK
-                                && end(write) > decided(fault) - SECOND
-                                && end(write) < Facts.begun(fault))
-                        .count())
-                .sum();
+        List<FaultWindow> failures =
+                faults.stream().filter(fault -> fault.fault().equals("power")).toList();
+        return writes.stream()
+                .filter(write -> write.outcome() == Operation.Type.OK
+                        && failures.stream()
+                                .anyMatch(fault ->
+                                        end(write) > Roles.decided(fault) - SECOND && end(write) < Facts.begun(fault)))
+                .count();
     }
 
     /** Leases that were renewed under another leader than the one that granted them. */
@@ -334,9 +308,10 @@ final class Situations {
         return named != null ? named : String.valueOf(completion.key());
     }
 
-    /** After a call for changes that no node served, the next one on the same node was told some. */
+    /** Counts watches that delivered events again after their node was unavailable. A compacted watch starts anew. */
     private long watchesResumed() {
         Set<Integer> interrupted = new HashSet<>();
+        Set<Integer> established = new HashSet<>();
         long resumed = 0;
         for (RecordedCall call : calls) {
             if (!call.invocation().f().equals("changes")
@@ -344,10 +319,14 @@ final class Situations {
                 continue;
             }
             int thread = call.invocation().process() % Math.max(1, run.info().concurrency());
-            if (call.outcome() != Operation.Type.OK) {
+            if (call.outcome() == Operation.Type.OK) {
+                established.add(thread);
+                resumed += told(call) && interrupted.remove(thread) ? 1 : 0;
+            } else if (call.ending().answered()) {
+                established.remove(thread);
+                interrupted.remove(thread);
+            } else if (established.contains(thread)) {
                 interrupted.add(thread);
-            } else if (told(call) && interrupted.remove(thread)) {
-                resumed++;
             }
         }
         return resumed;
@@ -360,33 +339,41 @@ final class Situations {
                         .anyMatch(changes -> changes instanceof List<?> list && !list.isEmpty());
     }
 
-    /** In the second after the node went on. */
-    private long answersAfter(Predicate<FaultWindow> stop) {
-        List<FaultWindow> stops = faults.stream()
-                .filter(fault -> !fault.down().isEmpty() && fault.healed() != null && stop.test(fault))
-                .toList();
+    /** Counts the reads and writes that a node served in the second after one of these faults let it run again. */
+    private long responsesAfter(Predicate<FaultWindow> stop) {
+        List<FaultWindow> stops = faults.stream().filter(stop).toList();
         return calls.stream()
-                .filter(call -> call.answered()
-                        && stops.stream()
-                                .anyMatch(fault -> end(call) > healed(fault)
-                                        && end(call) < healed(fault) + SECOND
-                                        && fault.down().contains(nodeOf(call))))
+                .filter(call -> call.answered() && OperationKind.of(call.invocation()) != OperationKind.BOOKKEEPING)
+                .filter(call -> stops.stream()
+                        .anyMatch(fault -> end(call) > resumed(fault)
+                                && end(call) - resumed(fault) < SECOND
+                                && fault.down().contains(nodeOf(call))))
                 .count();
     }
 
-    /** Those that are dead at this moment. */
-    private Set<String> down(long moment) {
-        Set<String> down = new HashSet<>();
-        faults.stream()
-                .filter(fault -> !Roles.pauses(fault) && inForce(fault, moment))
-                .forEach(fault -> down.addAll(fault.down()));
-        return down;
+    private static long resumed(FaultWindow fault) {
+        return Roles.restartsAtOnce(fault) ? Facts.begun(fault) : healed(fault);
     }
 
-    private boolean stopsAll(FaultWindow fault) {
-        return !fault.down().isEmpty()
-                && !Roles.pauses(fault)
-                && down(Facts.begun(fault)).containsAll(run.info().nodes());
+    /** Returns the nodes whose process is dead at this moment. */
+    private Set<String> dead(long moment) {
+        Set<String> dead = new HashSet<>();
+        faults.stream()
+                .filter(fault -> KILLS.contains(fault.fault()) || Roles.restartsAtOnce(fault))
+                .filter(fault -> Facts.begun(fault) <= moment && moment <= resumed(fault))
+                .forEach(fault -> dead.addAll(fault.down()));
+        return dead;
+    }
+
+    /** Counts the moments at which the last running node died. */
+    private long fullClusterStops() {
+        List<String> nodes = run.info().nodes();
+        return faults.stream()
+                .mapToLong(Facts::begun)
+                .distinct()
+                .filter(moment ->
+                        dead(moment).containsAll(nodes) && !dead(moment - 1).containsAll(nodes))
+                .count();
     }
 
     private long writesWithoutMajority() {
@@ -394,7 +381,7 @@ final class Situations {
             return 0;
         }
         return writes.stream()
-                .filter(write -> 2 * down(write.invocation().time()).size()
+                .filter(write -> 2 * dead(write.invocation().time()).size()
                         > run.info().nodes().size())
                 .count();
     }

@@ -236,12 +236,10 @@ public final class NightReport {
     /** What the runs were exposed to, all together; the most frequent first. */
     List<Exposure> exposures() {
         Map<String, List<Double>> counted = new TreeMap<>();
-        runs.forEach(run -> run.figures().forEach((name, times) -> {
-            if (name.startsWith(NightRun.EXPOSED)) {
-                counted.computeIfAbsent(name.substring(NightRun.EXPOSED.length()), key -> new ArrayList<>())
-                        .add(times);
-            }
-        }));
+        runs.forEach(run -> run.figures()
+                .forEach((name, times) -> NightRun.coverage(name)
+                        .ifPresent(item -> counted.computeIfAbsent(item.label(), key -> new ArrayList<>())
+                                .add(times))));
         return counted.entrySet().stream()
                 .map(entry -> new Exposure(
                         entry.getKey(),

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.util.StdConverter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.nemesis.Coverage;
 import io.schism.results.cluster.Exposures;
 import io.schism.results.figures.AvailabilityFigures;
 import io.schism.results.figures.StatisticsFigures;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +51,8 @@ public record NightRun(
         Instant started,
         long milliseconds,
 
-        @JsonSerialize(nullsUsing = Failed.class) @JsonDeserialize(converter = VerdictOfWord.class) @Nullable Verdict verdict,
+        @JsonSerialize(nullsUsing = Failed.class) @JsonDeserialize(converter = VerdictOfWord.class) @Nullable
+        Verdict verdict,
 
         String reason,
         String anomaly,
@@ -81,8 +85,10 @@ public record NightRun(
     public static final String OUTAGE = "outageMs";
     /** The share of calls that no node served although no fault touched them, from 0 to 1; missing when there were too few such calls. */
     public static final String ERRORS = "errorsWithoutFault";
-    /** The beginning of the names of figures that say how often a situation occurred in which systems fail. */
-    static final String EXPOSED = "exposed to ";
+    /** Prefix of the metrics that count a coverage item; its id follows. */
+    private static final String COVERAGE = "coverage.";
+    /** The same prefix in campaigns that were written before coverage items had ids. */
+    private static final String LEGACY_COVERAGE = "exposed to ";
 
     public NightRun {
         faults = List.copyOf(faults);
@@ -139,11 +145,17 @@ public record NightRun(
             put(figures, ERRORS, measured.errorsWithoutFault());
         });
         Exposures.counted(result)
-                .forEach((situation, times) -> put(
-                        figures,
-                        EXPOSED + situation,
-                        times instanceof Number many ? (Double) many.doubleValue() : null));
+                .forEach((item, times) ->
+                        put(figures, COVERAGE + item.id(), times == null ? null : (Double) times.doubleValue()));
         return figures;
+    }
+
+    /** Returns the coverage item that a metric counts, or empty if it is another kind of metric. */
+    static Optional<Coverage> coverage(String metric) {
+        return Stream.of(COVERAGE, LEGACY_COVERAGE)
+                .filter(metric::startsWith)
+                .findFirst()
+                .flatMap(prefix -> Coverage.fromKey(metric.substring(prefix.length())));
     }
 
     private static void put(Map<String, Double> figures, String name, @Nullable Double value) {

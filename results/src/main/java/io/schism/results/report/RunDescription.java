@@ -25,7 +25,7 @@ final class RunDescription {
         sentences.add(load(run.info(), figures));
         sentences.add(faults(run.faults()));
         outage(run, figures).ifPresent(sentences::add);
-        Exposures.in(run.result()).ifPresent(tried -> sentences.add("Put to the test: " + tried + "."));
+        Exposures.in(run.result()).ifPresent(tried -> sentences.add("Coverage: " + tried + "."));
         sentences.addAll(concerns(run));
         return sentences;
     }

@@ -8,6 +8,7 @@ import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
+import io.schism.nemesis.Coverage;
 import io.schism.nemesis.target.Link;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
@@ -47,9 +48,9 @@ class ExposuresTest {
         call(0, 11, 11.1, "read", Type.OK); // at the new leader
         call(2, 13, 13.1, "read", Type.OK); // it knew of the new one
 
-        assertThat(times("reads at a deposed leader")).isEqualTo(1);
-        assertThat(times("leaders deposed without knowing it")).isEqualTo(1);
-        assertThat(times("changes of leader")).isEqualTo(1);
+        assertThat(times(Coverage.STALE_LEADER_READ)).isEqualTo(1);
+        assertThat(times(Coverage.STALE_LEADER)).isEqualTo(1);
+        assertThat(times(Coverage.LEADER_CHANGE)).isEqualTo(1);
     }
 
     @Test
@@ -57,10 +58,10 @@ class ExposuresTest {
         leaderIsDeposed();
         faults.add(fault("pause", 5, 12, List.of("n3"), List.of()));
         call(2, 10.5, 11, "read", Type.FAIL); // given up before it woke up
-        assertThat(times("reads at a deposed leader")).isZero();
+        assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
 
         call(2, 11.5, 12.1, "read", Type.OK);
-        assertThat(times("reads at a deposed leader")).isEqualTo(1);
+        assertThat(times(Coverage.STALE_LEADER_READ)).isEqualTo(1);
     }
 
     /** The kill took from 9 s to 13 s and was not proven, so the old leader may have been dead when the new one came. */
@@ -71,8 +72,8 @@ class ExposuresTest {
         faults.add(new FaultWindow(
                 1, "kill", "", "", NODES, null, nanos(13), null, false, "", "", 4000.0, List.of("n3"), List.of()));
 
-        assertThat(times("reads at a deposed leader")).isZero();
-        assertThat(times("leaders deposed without knowing it")).isZero();
+        assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
+        assertThat(times(Coverage.STALE_LEADER)).isZero();
     }
 
     @Test
@@ -81,7 +82,7 @@ class ExposuresTest {
         faults.add(fault("partition", 5, 14, List.of(), List.of(new Link("clients", "n3"))));
         call(2, 11, 11.1, "read", Type.FAIL);
 
-        assertThat(times("reads at a deposed leader")).isZero();
+        assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
     }
 
     @Test
@@ -91,8 +92,8 @@ class ExposuresTest {
         call(0, 9.9, 10.1, "read", Type.OK);
         call(1, 10.1, 10.2, "put", Type.OK);
 
-        assertThat(times("writes in flight at a change of leader")).isEqualTo(1);
-        assertThat(times("writes without a known outcome")).isEqualTo(1);
+        assertThat(times(Coverage.WRITE_IN_FLIGHT)).isEqualTo(1);
+        assertThat(times(Coverage.INDETERMINATE_WRITE)).isEqualTo(1);
     }
 
     @Test
@@ -101,13 +102,13 @@ class ExposuresTest {
         call(2, 5.1, 5.2, "read", Type.OK); // nothing was written yet
         call(0, 6, 6.1, "write", Type.OK);
         call(1, 7, 7.1, "read", Type.OK); // this node is not cut off
-        assertThat(times("reads at a node that lacked newer writes")).isZero();
+        assertThat(times(Coverage.ISOLATED_NODE_READ)).isZero();
 
         call(2, 7, 7.1, "read", Type.FAIL);
-        assertThat(times("reads at a node that lacked newer writes")).isEqualTo(1);
+        assertThat(times(Coverage.ISOLATED_NODE_READ)).isEqualTo(1);
 
         faults.set(0, fault("partition", 5, 9, List.of(), TO_N3.subList(0, 1)));
-        assertThat(times("reads at a node that lacked newer writes")).isZero();
+        assertThat(times(Coverage.ISOLATED_NODE_READ)).isZero();
     }
 
     @Test
@@ -134,10 +135,10 @@ class ExposuresTest {
         call(0, 4.8, 4.9, "write", Type.OK);
         call(0, 4.9, 5.4, "write", Type.INFO); // nobody was promised anything
         faults.add(fault("kill", 5, 6, NODES, List.of()));
-        assertThat(times("writes acknowledged just before a power failure")).isZero();
+        assertThat(times(Coverage.WRITE_BEFORE_POWER_FAILURE)).isZero();
 
         faults.add(fault("power", 5, 6, NODES, List.of()));
-        assertThat(times("writes acknowledged just before a power failure")).isEqualTo(1);
+        assertThat(times(Coverage.WRITE_BEFORE_POWER_FAILURE)).isEqualTo(1);
     }
 
     @Test
@@ -147,24 +148,24 @@ class ExposuresTest {
         lease("renew", 9, 1);
         lease("grant", 11, 2);
         lease("renew", 12, 2);
-        assertThat(times("leases older than the leader")).isZero();
+        assertThat(times(Coverage.LEASE_ACROSS_LEADERS)).isZero();
 
         lease("renew", 11, 1);
         lease("renew", 12, 1);
-        assertThat(times("leases older than the leader")).isEqualTo(1);
+        assertThat(times(Coverage.LEASE_ACROSS_LEADERS)).isEqualTo(1);
     }
 
     @Test
     void countsWatchesThatWentOnAfterAGap() {
         changes(1, Type.OK);
         changes(2, Type.OK);
-        assertThat(times("resumptions of a watch after a gap")).isZero();
+        assertThat(times(Coverage.WATCH_RESUMED)).isZero();
 
         changes(3, Type.FAIL);
         changes(4, Type.FAIL);
         changes(5, Type.OK);
         changes(6, Type.OK);
-        assertThat(times("resumptions of a watch after a gap")).isEqualTo(1);
+        assertThat(times(Coverage.WATCH_RESUMED)).isEqualTo(1);
     }
 
     @Test
@@ -173,25 +174,25 @@ class ExposuresTest {
         call(1, 9.1, 9.5, "read", Type.OK);
         call(1, 11, 11.1, "read", Type.OK);
         call(0, 9.1, 9.5, "read", Type.OK);
-        assertThat(times("answers in the second after a restart")).isEqualTo(1);
+        assertThat(times(Coverage.RESPONSE_AFTER_RESTART)).isEqualTo(1);
 
         faults.set(0, fault("pause", 5, 9, List.of("n2"), List.of()));
-        assertThat(times("answers in the second after a restart")).isZero();
-        assertThat(times("answers in the second after a pause")).isEqualTo(1);
+        assertThat(times(Coverage.RESPONSE_AFTER_RESTART)).isZero();
+        assertThat(times(Coverage.RESPONSE_AFTER_PAUSE)).isEqualTo(1);
     }
 
     @Test
     void tellsWhenAllOrMostNodesWereDown() {
         faults.add(fault("kill", 5, 9, List.of("n1"), List.of()));
         call(0, 7, 7.1, "write", Type.FAIL);
-        assertThat(times("writes sent while most nodes were down")).isZero();
+        assertThat(times(Coverage.WRITE_WITHOUT_QUORUM)).isZero();
 
         faults.add(fault("kill", 6, 8, List.of("n2"), List.of()));
-        assertThat(times("writes sent while most nodes were down")).isEqualTo(1);
-        assertThat(times("stops of all nodes at once")).isZero();
+        assertThat(times(Coverage.WRITE_WITHOUT_QUORUM)).isEqualTo(1);
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isZero();
 
         faults.add(fault("power", 7.5, 8, List.of("n3"), List.of()));
-        assertThat(times("stops of all nodes at once")).isEqualTo(1);
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isEqualTo(1);
     }
 
     @Test
@@ -201,42 +202,138 @@ class ExposuresTest {
         }
         Map<String, @Nullable Object> counted = check().details();
         assertThat(counted)
-                .containsEntry("changes of members", 1L)
-                .containsEntry("clocks set wrong", 1L)
-                .containsEntry("disks that failed or were slow", 1L)
-                .containsEntry("disturbances of single packets", 1L)
-                .containsEntry("nodes that lost all data", 1L)
-                .containsEntry("changes of version", 1L)
-                .containsEntry("restorations from a snapshot", 1L);
+                .containsEntry(Coverage.MEMBERSHIP_CHANGE.id(), 1L)
+                .containsEntry(Coverage.CLOCK_FAULT.id(), 1L)
+                .containsEntry(Coverage.DISK_FAULT.id(), 1L)
+                .containsEntry(Coverage.PACKET_FAULT.id(), 1L)
+                .containsEntry(Coverage.NODE_WIPED.id(), 1L)
+                .containsEntry(Coverage.VERSION_CHANGE.id(), 1L)
+                .containsEntry(Coverage.SNAPSHOT_RESTORE.id(), 1L);
 
         faults.replaceAll(fault -> new FaultWindow(
                 1, fault.fault(), "", "", List.of(), null, 5L, 9L, false, "", "", null, List.of(), List.of()));
-        assertThat(check().details()).containsEntry("changes of members", 0L).containsEntry("clocks set wrong", 0L);
+        assertThat(check().details())
+                .containsEntry(Coverage.MEMBERSHIP_CHANGE.id(), 0L)
+                .containsEntry(Coverage.CLOCK_FAULT.id(), 0L);
     }
 
     @Test
     void neverSaysNeverOfWhatItCannotSee() {
         assertThat(check().reason())
-                .contains("cannot be seen: reads at a deposed leader")
+                .contains("not observable: reads at a stale leader")
                 .contains("snapshots");
 
         snapshots = 0L;
         leaderIsDeposed();
         assertThat(check().reason())
-                .startsWith("1 change of leader, 1 leader deposed without knowing it; never: reads at a deposed leader")
-                .doesNotContain("cannot be seen");
+                .startsWith("1 leader change, 1 stale leader; not covered: reads at a stale leader")
+                .doesNotContain("not observable");
     }
 
-    private long times(String situation) {
-        Object times = check().details().get(situation);
-        assertThat(times).as(situation).isInstanceOf(Long.class);
+    @Test
+    void countsOnlyWritesThatWereOpenWhenTheLeaderDied() {
+        roles.add(new RoleChange("n3", 0, 0, Role.LEADER, 2));
+        faults.add(fault("kill", 8, 12, List.of("n3"), List.of()));
+        roles.add(new RoleChange("n1", nanos(10), nanos(10), Role.LEADER, 3));
+        call(0, 7.9, 9, "write", Type.INFO);
+        call(0, 8.5, 8.6, "write", Type.INFO); // invoked during the election
+        call(2, 7.9, 8.1, "write", Type.FAIL);
+        error("not-sent: connection refused");
+
+        assertThat(times(Coverage.WRITE_IN_FLIGHT)).isEqualTo(1);
+    }
+
+    @Test
+    void reelectionOfTheSameNodeIsNoLeaderChange() {
+        roles.add(new RoleChange("n3", 0, 0, Role.LEADER, 2));
+        roles.add(new RoleChange("n3", nanos(5), nanos(5), Role.FOLLOWER, 2));
+        roles.add(new RoleChange("n3", nanos(6), nanos(6), Role.LEADER, 3));
+
+        assertThat(times(Coverage.LEADER_CHANGE)).isZero();
+    }
+
+    @Test
+    void hungDiskIsNeitherARestartNorAStop() {
+        leaderIsDeposed();
+        faults.add(new FaultWindow(
+                1, "disk", "hung", "", NODES, null, nanos(3), nanos(13), true, "", "", null, NODES, List.of()));
+        call(0, 2.9, 3.1, "write", Type.INFO);
+        call(0, 7, 7.1, "write", Type.INFO);
+        call(2, 13.1, 13.2, "read", Type.OK);
+
+        assertThat(times(Coverage.DISK_FAULT)).isEqualTo(1);
+        assertThat(times(Coverage.RESPONSE_AFTER_RESTART)).isZero();
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isZero();
+        assertThat(times(Coverage.WRITE_WITHOUT_QUORUM)).isZero();
+        assertThat(times(Coverage.WRITE_IN_FLIGHT)).isZero();
+    }
+
+    @Test
+    void restartFaultStartsItsNodesWhenItBegins() {
+        faults.add(fault("restart", 5, 9, NODES, List.of()));
+        call(0, 5.1, 5.2, "write", Type.OK);
+        call(0, 5.3, 5.4, "changes", Type.OK); // an empty poll is not a response
+        call(0, 9.1, 9.2, "read", Type.OK);
+        call(0, 9.3, 9.4, "read", Type.OK);
+
+        assertThat(times(Coverage.RESPONSE_AFTER_RESTART)).isEqualTo(1);
+        assertThat(times(Coverage.WRITE_WITHOUT_QUORUM)).isZero();
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isEqualTo(1);
+    }
+
+    @Test
+    void overlappingFaultsCountEachEventOnce() {
+        faults.add(fault("partition", 5, 9, List.of(), TO_N3));
+        faults.add(fault("partition", 5.5, 9, List.of(), TO_N3));
+        call(0, 6, 6.1, "write", Type.OK);
+        call(2, 7, 7.1, "read", Type.FAIL);
+        call(0, 19.8, 19.9, "write", Type.OK);
+        faults.add(fault("power", 20, 22, NODES, List.of()));
+        faults.add(fault("power", 20.5, 22, NODES, List.of()));
+
+        assertThat(times(Coverage.ISOLATED_NODE_READ)).isEqualTo(1);
+        assertThat(times(Coverage.WRITE_BEFORE_POWER_FAILURE)).isEqualTo(1);
+        assertThat(times(Coverage.FULL_CLUSTER_STOP)).isEqualTo(1);
+    }
+
+    @Test
+    void ignoresReadsThatWereSerializableOrNeverSent() {
+        leaderIsDeposed();
+        call(2, 11, 11.1, "get", Type.OK, Map.of("serializable", true));
+        call(2, 11, 11.1, "get", Type.FAIL);
+        error("not-sent: connection refused");
+
+        assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
+    }
+
+    @Test
+    void watchThatStartsAnewAfterACompactionWasNotResumed() {
+        changes(1, Type.OK);
+        changes(2, Type.FAIL);
+        error("compacted: everything before revision 9 is gone");
+        changes(3, Type.OK);
+
+        assertThat(times(Coverage.WATCH_RESUMED)).isZero();
+    }
+
+    @Test
+    void storesIdsAndReadsLegacyKeys() {
+        assertThat(check().details()).containsKey("stale-leader-read").hasSize(Coverage.values().length);
+
+        CheckResult legacy = CheckResult.of("exposures", Verdict.VALID, "", Map.of("changes of leader", 4L));
+        assertThat(Exposures.in(CheckResult.compose("run", List.of(legacy)))).contains("4 leader changes");
+    }
+
+    private long times(Coverage item) {
+        Object times = check().details().get(item.id());
+        assertThat(times).as(item.id()).isInstanceOf(Long.class);
         return (Long) times;
     }
 
     private History history() {
         List<Operation> ordered = new ArrayList<>(operations);
         ordered.sort((a, b) -> Long.compare(a.time(), b.time()));
-        ordered.add(new Operation(0, nanos(30), 0, Type.INVOKE, "end", null, null, null));
+        ordered.add(new Operation(0, nanos(30), Operation.NEMESIS, Type.INFO, "end", null, null, null));
         return History.of(ordered);
     }
 
@@ -256,6 +353,15 @@ class ExposuresTest {
 
     private void changes(double at, Type end) {
         call(1, at, at + 0.1, "changes", end, Map.of("changes", List.of(List.of("k", 1L))));
+        if (end == Type.FAIL) {
+            error("unavailable");
+        }
+    }
+
+    /** Sets the error of the last completion. */
+    private void error(String error) {
+        Operation last = operations.remove(operations.size() - 1);
+        operations.add(new Operation(0, last.time(), last.process(), last.type(), last.f(), null, last.value(), error));
     }
 
     private void call(int process, double from, double to, String f, Type end, Object value) {

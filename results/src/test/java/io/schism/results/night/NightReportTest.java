@@ -88,7 +88,7 @@ class NightReportTest {
         add("register", Verdict.VALID, "", "kill:one");
 
         assertThat(report().html())
-                .contains("<td>changes of leader</td><td class=\"number\">3</td><td class=\"number\">2</td>")
+                .contains("<td>leader changes</td><td class=\"number\">3</td><td class=\"number\">2</td>")
                 .contains("<td>compactions</td><td class=\"number\">0</td><td class=\"number\">0</td>");
     }
 
@@ -299,7 +299,7 @@ class NightReportTest {
                 reason,
                 anomaly,
                 "runs/" + workload + "/" + number,
-                Map.of("p99Ms", 12.5, "exposed to changes of leader", number % 2 + 1.0, "exposed to compactions", 0.0),
+                Map.of("p99Ms", 12.5, "exposed to changes of leader", number % 2 + 1.0, "coverage.compaction", 0.0),
                 faults,
                 NightRun.Explanation.NONE);
     }

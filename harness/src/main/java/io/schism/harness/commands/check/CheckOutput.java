@@ -71,7 +71,7 @@ interface CheckOutput {
             if (checked.result().verdict() != Verdict.VALID) {
                 explain(checked);
             }
-            Exposures.in(checked.result()).ifPresent(tried -> out.println(INDENT + "put to the test: " + tried));
+            Exposures.in(checked.result()).ifPresent(tried -> out.println(INDENT + "coverage: " + tried));
             out.flush();
         }
 

@@ -1,0 +1,103 @@
+package io.schism.nemesis;
+
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * A condition under which replicated systems tend to fail. Targeted faults provoke these conditions, and every run
+ * counts how often each occurred. The most significant come first, because summaries show only the first few.
+ */
+public enum Coverage {
+    STALE_LEADER_READ(
+            "stale-leader-read", "read at a stale leader", "reads at a stale leader", "reads at a deposed leader"),
+    WRITE_IN_FLIGHT(
+            "write-in-flight",
+            "write in flight at a leader change",
+            "writes in flight at a leader change",
+            "writes in flight at a change of leader"),
+    ISOLATED_NODE_READ(
+            "isolated-node-read",
+            "read at an isolated node that missed writes",
+            "reads at an isolated node that missed writes",
+            "reads at a node that lacked newer writes"),
+    WRITE_BEFORE_POWER_FAILURE(
+            "write-before-power-failure",
+            "write acknowledged just before a power failure",
+            "writes acknowledged just before a power failure",
+            "writes acknowledged just before a power failure"),
+    SNAPSHOT_INSTALLED("snapshot-installed", "snapshot installed", "snapshots installed", "snapshots installed"),
+    LEASE_ACROSS_LEADERS(
+            "lease-across-leaders",
+            "lease kept alive across a leader change",
+            "leases kept alive across a leader change",
+            "leases older than the leader"),
+    WATCH_RESUMED(
+            "watch-resumed",
+            "watch resumed after an interruption",
+            "watches resumed after an interruption",
+            "resumptions of a watch after a gap"),
+    MEMBERSHIP_CHANGE("membership-change", "membership change", "membership changes", "changes of members"),
+    LEADER_CHANGE("leader-change", "leader change", "leader changes", "changes of leader"),
+    STALE_LEADER("stale-leader", "stale leader", "stale leaders", "leaders deposed without knowing it"),
+    RESPONSE_AFTER_RESTART(
+            "response-after-restart",
+            "response within 1 s of a restart",
+            "responses within 1 s of a restart",
+            "answers in the second after a restart"),
+    RESPONSE_AFTER_PAUSE(
+            "response-after-pause",
+            "response within 1 s of a pause",
+            "responses within 1 s of a pause",
+            "answers in the second after a pause"),
+    FULL_CLUSTER_STOP("full-cluster-stop", "full-cluster stop", "full-cluster stops", "stops of all nodes at once"),
+    WRITE_WITHOUT_QUORUM(
+            "write-without-quorum",
+            "write attempted with a majority down",
+            "writes attempted with a majority down",
+            "writes sent while most nodes were down"),
+    INDETERMINATE_WRITE(
+            "indeterminate-write", "indeterminate write", "indeterminate writes", "writes without a known outcome"),
+    COMPACTION("compaction", "compaction", "compactions", "compactions"),
+    CLOCK_FAULT("clock-fault", "clock fault", "clock faults", "clocks set wrong"),
+    DISK_FAULT("disk-fault", "disk fault", "disk faults", "disks that failed or were slow"),
+    PACKET_FAULT("packet-fault", "packet fault", "packet faults", "disturbances of single packets"),
+    NODE_WIPED("node-wiped", "node wiped", "nodes wiped", "nodes that lost all data"),
+    VERSION_CHANGE("version-change", "version change", "version changes", "changes of version"),
+    SNAPSHOT_RESTORE(
+            "snapshot-restore", "restore from a snapshot", "restores from a snapshot", "restorations from a snapshot");
+
+    private final String id;
+    private final String singular;
+    private final String plural;
+    /** The key in run directories that were written before ids existed. */
+    private final String legacyKey;
+
+    Coverage(String id, String singular, String plural, String legacyKey) {
+        this.id = id;
+        this.singular = singular;
+        this.plural = plural;
+        this.legacyKey = legacyKey;
+    }
+
+    /** Returns the stable key used in {@code verdict.json} and {@code night.jsonl}. */
+    public String id() {
+        return id;
+    }
+
+    /** Returns the label in the plural, such as {@code leader changes}. */
+    public String label() {
+        return plural;
+    }
+
+    /** Returns the label that follows this count: {@code leader change} for 1, otherwise the plural. */
+    public String label(long count) {
+        return count == 1 ? singular : plural;
+    }
+
+    /** Returns the item with this id or legacy key, or empty if there is none. */
+    public static Optional<Coverage> fromKey(String key) {
+        return Arrays.stream(values())
+                .filter(item -> item.id.equals(key) || item.legacyKey.equals(key))
+                .findFirst();
+    }
+}
