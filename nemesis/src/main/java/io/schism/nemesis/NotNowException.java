@@ -9,6 +9,16 @@ public final class NotNowException extends FaultException {
         super(String.valueOf(refused.getMessage()), refused);
     }
 
+    /**
+     * Returns the exception to throw for an injection that the cluster refused. The fault counts as skipped only if its
+     * rollback succeeded; otherwise the change may still take effect, and the failure is returned as it is.
+     *
+     * @see FaultException#undo
+     */
+    public static FaultException ifRolledBack(FaultException refused) {
+        return refused.getSuppressed().length == 0 ? new NotNowException(refused) : refused;
+    }
+
     public NotNowException(String message) {
         super(message);
     }

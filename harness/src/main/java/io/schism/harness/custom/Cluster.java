@@ -64,7 +64,7 @@ public interface Cluster {
         throw new UnsupportedOperationException("cut");
     }
 
-    /** Lets messages from one node to another pass again. */
+    /** Lets messages from one node to another pass again. If it throws, it is retried for up to a minute. */
     default void mend(String from, String to) throws Exception {
         throw new UnsupportedOperationException("mend");
     }

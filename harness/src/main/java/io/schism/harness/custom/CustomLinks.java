@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Cuts links as the cluster says. A link on which several cuts lie is mended with the last of them. */
 final class CustomLinks implements NetworkControl {
@@ -31,11 +30,11 @@ final class CustomLinks implements NetworkControl {
 
     @Override
     public synchronized Imposed impose(LinkImpairment impairment, Collection<Link> links) {
-        List<Link> done = new ArrayList<>();
+        List<Link> held = new ArrayList<>();
         long before = lost(links);
         try {
             for (Link link : links) {
-                done.add(link); // counted from here on, so a cut that fails is taken back, too
+                held.add(link); // counted from here on, so a cut that fails is taken back, too
                 if (cuts.merge(link, 1, Integer::sum) == 1) {
                     CustomNodes.carryOut(
                             "cut(" + link + ")",
@@ -43,10 +42,9 @@ final class CustomLinks implements NetworkControl {
                 }
             }
         } catch (FaultException e) {
-            FaultException.undo(e, () -> release(done));
+            FaultException.undo(e, () -> release(held));
             throw e;
         }
-        AtomicBoolean open = new AtomicBoolean(true);
         return new Imposed() {
             @Override
             public long affected() {
@@ -60,21 +58,34 @@ final class CustomLinks implements NetworkControl {
 
             @Override
             public void close() {
-                if (open.getAndSet(false)) {
-                    release(links);
-                }
+                release(held);
             }
         };
     }
 
-    private synchronized void release(Collection<Link> links) {
-        for (Link link : links) {
-            if (cuts.merge(link, -1, Integer::sum) == 0) {
-                CustomNodes.carryOut(
-                        "mend(" + link + ")",
-                        () -> cluster.mend(link.from().name(), link.to().name()));
+    /** Removes each link from {@code held} once it is released, so a retry continues with the links that failed. */
+    private synchronized void release(List<Link> held) {
+        List<FaultException> failures = new ArrayList<>();
+        for (Link link : List.copyOf(held)) {
+            try {
+                release(link);
+                held.remove(link);
+            } catch (FaultException e) {
+                failures.add(e);
             }
         }
+        if (!failures.isEmpty()) {
+            throw failures.get(0);
+        }
+    }
+
+    private void release(Link link) {
+        if (cuts.getOrDefault(link, 0) == 1) {
+            CustomNodes.carryOut(
+                    "mend(" + link + ")",
+                    () -> cluster.mend(link.from().name(), link.to().name()));
+        }
+        cuts.merge(link, -1, Integer::sum);
     }
 
     private long lost(Collection<Link> links) {

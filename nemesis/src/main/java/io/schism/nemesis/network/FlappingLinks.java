@@ -103,8 +103,9 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
         synchronized void mend() {
             Imposed now = imposed;
             if (now != null) {
-                held.addAndGet(now.affected());
+                long affected = now.affected();
                 now.close();
+                held.addAndGet(affected);
                 imposed = null;
             }
         }

@@ -52,8 +52,7 @@ record GrowCluster(MembershipControl membership) implements Fault {
             before = membership.members();
             grown = join.get();
         } catch (FaultException e) {
-            // A change that could not be undone may still take effect: that is a problem, not a fault left out.
-            throw e.getSuppressed().length == 0 ? new NotNowException(e) : e;
+            throw NotNowException.ifRolledBack(e);
         }
         return Healing.of(
                 () -> MemberViews.proof(before, membership.views(), now -> now.contains(grown)),

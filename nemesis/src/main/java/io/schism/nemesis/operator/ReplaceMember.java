@@ -63,8 +63,7 @@ record ReplaceMember(Node node, Controls controls, MembershipControl membership)
             before = membership.members();
             grown = membership.replace(node);
         } catch (FaultException e) {
-            // A change that could not be undone may still take effect: that is a problem, not a fault left out.
-            throw e.getSuppressed().length == 0 ? new NotNowException(e) : e;
+            throw NotNowException.ifRolledBack(e);
         }
         Healing back = new ReturningMember(
                 node,

@@ -85,8 +85,9 @@ record RollingUpgrade(List<Node> order, Duration gap, String what, Controls cont
                     Recovery.awaitWhileItRuns(controls, node, SERVES_AGAIN);
                 }
             }
-            if (!ended.getAndSet(true)) {
+            if (!ended.get()) {
                 upgrades.end();
+                ended.set(true);
             }
         });
     }

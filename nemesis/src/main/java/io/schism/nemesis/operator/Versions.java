@@ -39,7 +39,7 @@ final class Versions {
         try {
             upgrades.begin();
         } catch (FaultException e) {
-            throw new NotNowException(e);
+            throw NotNowException.ifRolledBack(e);
         }
         return new Versions(controls, upgrades);
     }

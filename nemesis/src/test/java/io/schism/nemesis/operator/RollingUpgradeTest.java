@@ -3,11 +3,15 @@ package io.schism.nemesis.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.NotNowException;
 import io.schism.nemesis.simulated.SimulatedCluster;
+import io.schism.nemesis.target.UpgradeControl;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -55,5 +59,51 @@ class RollingUpgradeTest {
                 Versions.next(cluster.operator()),
                 cluster.allControls(),
                 cluster.operator());
+    }
+
+    @Test
+    void retriesEndingTheUpgradeAfterItFailed() {
+        AtomicInteger ends = new AtomicInteger();
+        UpgradeControl flaky = intercept("end", () -> {
+            if (ends.incrementAndGet() == 1) {
+                throw new FaultException("no leader");
+            }
+        });
+        Healing healing = new RollingUpgrade(
+                        List.copyOf(cluster.nodes()), NEVER, "upgrade", cluster.allControls(), flaky)
+                .inject();
+
+        assertThatThrownBy(healing::close).hasMessage("no leader");
+        healing.close();
+        healing.close();
+
+        assertThat(ends).hasValue(2);
+        upgrade().inject().close();
+        assertThat(versions()).containsOnly("3.6.17");
+    }
+
+    @Test
+    void isNotSkippedWhenItsRollbackFailed() {
+        UpgradeControl stuck = intercept("begin", () -> {
+            FaultException refused = new FaultException("not all members are ready");
+            FaultException.undo(refused, () -> {
+                throw new FaultException("the downgrade cannot be cancelled");
+            });
+            throw refused;
+        });
+
+        assertThatThrownBy(() -> Versions.change(cluster.allControls(), stuck))
+                .isExactlyInstanceOf(FaultException.class);
+    }
+
+    /** Returns the cluster's control, which runs {@code before} ahead of each call of the named method. */
+    private UpgradeControl intercept(String name, Runnable before) {
+        return (UpgradeControl) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {UpgradeControl.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals(name)) {
+                        before.run();
+                    }
+                    return method.invoke(cluster.operator(), arguments);
+                });
     }
 }

@@ -1,0 +1,53 @@
+package io.schism.harness.custom;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.schism.nemesis.FaultException;
+import io.schism.nemesis.target.Link;
+import io.schism.nemesis.target.LinkImpairment.Drop;
+import io.schism.nemesis.target.Node;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class CustomLinksTest {
+    private static final Link FIRST = new Link(new Node("n1"), new Node("n2"));
+    private static final Link SECOND = new Link(new Node("n1"), new Node("n3"));
+
+    @Test
+    void retriesOnlyTheLinkThatFailedToHeal() {
+        FlakyNetwork cluster = new FlakyNetwork(1);
+        var partition = new CustomLinks(cluster).impose(new Drop(), List.of(FIRST, SECOND));
+
+        assertThatThrownBy(partition::close).isInstanceOf(FaultException.class);
+        assertThat(cluster.cut).containsExactly("n1>n2");
+        partition.close();
+        partition.close();
+
+        assertThat(cluster.cut).isEmpty();
+        assertThat(cluster.mends).hasValue(3);
+    }
+
+    @Test
+    void keepsFailingWhileALinkStaysCut() {
+        var partition = new CustomLinks(new FlakyNetwork(Integer.MAX_VALUE)).impose(new Drop(), List.of(FIRST));
+
+        assertThatThrownBy(partition::close).hasMessageContaining("busy");
+        assertThatThrownBy(partition::close).hasMessageContaining("busy");
+    }
+
+    @Test
+    void aRetryLeavesTheLinksOfAnOverlappingPartitionCut() {
+        FlakyNetwork cluster = new FlakyNetwork(1);
+        CustomLinks links = new CustomLinks(cluster);
+        var both = links.impose(new Drop(), List.of(SECOND, FIRST));
+        var overlapping = links.impose(new Drop(), List.of(SECOND));
+
+        assertThatThrownBy(both::close).isInstanceOf(FaultException.class);
+        both.close();
+        assertThat(cluster.cut).containsExactly("n1>n3");
+
+        overlapping.close();
+        assertThat(cluster.cut).isEmpty();
+    }
+}
