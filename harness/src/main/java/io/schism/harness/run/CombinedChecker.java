@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /**
  * Several checkers as one: the worst verdict wins. A checker that breaks is unknown and keeps no other from judging. When a fault broke off after it
- * had begun to destroy data, only what the system did before counts.
+ * had begun to destroy data, or the harness itself failed, only what the system did before counts.
  *
  * @param name the name of the whole
  * @param checkers what judges the history
@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
 public record CombinedChecker(String name, List<Checker> checkers, List<CheckResult> findings) implements Checker {
     /** The phase of a fault that broke off half-way, in the operations of the nemesis; their {@code since} is when it began. */
     static final String HALF_DONE = "half-done";
+
+    /** The phase of an internal failure of the harness; its {@code since} is when that happened. */
+    static final String HARNESS_FAILED = "harness-failed";
 
     public CombinedChecker {
         checkers = List.copyOf(checkers);
@@ -59,7 +62,7 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
         return history.operations().stream()
                 .filter(operation -> !operation.ofClient()
                         && operation.value() instanceof Map<?, ?> value
-                        && HALF_DONE.equals(value.get("phase")))
+                        && (HALF_DONE.equals(value.get("phase")) || HARNESS_FAILED.equals(value.get("phase"))))
                 .mapToLong(operation ->
                         operation.value() instanceof Map<?, ?> value && value.get("since") instanceof Number since
                                 ? since.longValue()
@@ -78,7 +81,7 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
         return part.verdict() == Verdict.INVALID && part.contradictedAt().orElse(spoilt) >= spoilt
                 ? CheckResult.unknown(
                         part.checker(),
-                        "a fault broke off after it had begun to destroy data, so this does not count: "
+                        "the harness had damaged the cluster by then, so this does not count: "
                                 + part.reason())
                 : part;
     }

@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.harness.environment.InternalFailure;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.harness.environment.Environment;
@@ -47,7 +48,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     private final Recorder recorder;
     private final JsonLines faults;
     private final Clock clock;
-    private final AtomicLong readmissions = new AtomicLong();
+    private final AtomicLong unplanned = new AtomicLong();
     private final UnsavedWrites unsaved = new UnsavedWrites();
     private @Nullable RoleWatch roles;
     private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
@@ -107,13 +108,12 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
 
     /** Runs {@code work}, which adds an empty node to the cluster again, and records that: the node may forget what it said before. */
     void readmit(Node node, Runnable work) {
-        long id = -readmissions.incrementAndGet();
+        long id = nextId();
         readmitted(id, node, "begun");
         work.run();
         readmitted(id, node, "healed");
     }
 
-    /** Uses negative ids, because the faults of the plan have positive ones. */
     private void readmitted(long id, Node node, String phase) {
         phase("membership", id, phase, node + " rejoins the cluster", List.of(node), Map.of());
     }
@@ -132,6 +132,17 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         } else if (event.what() instanceof Problem problem && problem.kind() == Problem.Kind.HALF_DONE) {
             phase(event, CombinedChecker.HALF_DONE, Map.of("since", event.time()));
         }
+    }
+
+    /** Marks in the history when the environment failed, so that later operations are not checked. */
+    void internalFailure(InternalFailure failure) {
+        long since = Math.max(0, nanos() - (System.nanoTime() - failure.nanoTime()));
+        phase("harness", nextId(), CombinedChecker.HARNESS_FAILED, failure.message(), List.of(), Map.of("since", since));
+    }
+
+    /** Returns an id for an event outside the plan. It is negative because planned faults have positive ids. */
+    private long nextId() {
+        return -unplanned.incrementAndGet();
     }
 
     private void phase(FaultEvent event, String phase, Map<String, Long> more) {

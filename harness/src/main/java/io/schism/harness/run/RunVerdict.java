@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.harness.environment.InternalFailure;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -37,6 +38,11 @@ final class RunVerdict {
     /** The cluster was lost, which explains whatever else went wrong. */
     void lost(String why) {
         findings.add(0, CheckResult.unknown("environment", why));
+    }
+
+    /** Records an internal failure of the environment. It comes first because it may explain everything else. */
+    void internalFailure(InternalFailure failure) {
+        findings.add(0, CheckResult.unknown("harness", failure.message() + "; later operations were not checked"));
     }
 
     /** A phase of the clients has ended. One that was cut short leaves the run unknown. */

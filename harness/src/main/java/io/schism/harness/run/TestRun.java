@@ -91,6 +91,7 @@ public final class TestRun {
                 drive(environment, controls, faults, log, verdict);
             } finally {
                 environment.lost().ifPresent(verdict::lost);
+                recordInternalFailure(environment, log, verdict);
                 tearDown(environment, log);
             }
         } catch (RuntimeException failed) {
@@ -210,6 +211,15 @@ public final class TestRun {
             log.note(why + "; see its log under nodes/");
             verdict.doubt("recovery", why);
             log.unsavedWrites(environment.nodes()).ifPresent(verdict::found);
+        }
+    }
+
+    private static void recordInternalFailure(Environment environment, @Nullable RunLog log, RunVerdict verdict) {
+        if (log != null) {
+            environment.internalFailure().ifPresent(failure -> {
+                log.internalFailure(failure);
+                verdict.internalFailure(failure);
+            });
         }
     }
 

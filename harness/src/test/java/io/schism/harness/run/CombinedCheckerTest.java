@@ -50,6 +50,19 @@ class CombinedCheckerTest {
         assertThat(judge(List.of(halfDone(25)), findings).verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
+    @Test
+    void checksOnlyOperationsBeforeAnInternalFailure() {
+        List<CheckResult> failed = List.of(CheckResult.unknown("harness", "the proxy failed"));
+
+        assertThat(judge(List.of(harnessFailed(25)), failed).reason()).isEqualTo("harness: the proxy failed");
+        assertThat(judge(List.of(harnessFailed(45)), failed).verdict()).isEqualTo(Verdict.INVALID);
+    }
+
+    private static Operation harnessFailed(long since) {
+        Map<String, Object> value = Map.of("id", -1L, "phase", CombinedChecker.HARNESS_FAILED, "since", since);
+        return new Operation(4, 50, Operation.NEMESIS, Type.INFO, "harness", null, value, null);
+    }
+
     /** A value is written, acknowledged at 20, and gone at 40. */
     private static CheckResult judge(List<Operation> nemesis, List<CheckResult> findings) {
         List<Operation> operations = new ArrayList<>(List.of(

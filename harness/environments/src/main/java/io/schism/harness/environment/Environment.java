@@ -88,6 +88,11 @@ public interface Environment extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Returns the first internal failure of this environment, if there was one. It makes the run unknown. */
+    default Optional<InternalFailure> internalFailure() {
+        return Optional.empty();
+    }
+
     /** Runs the listener, on some thread, as soon as {@link #lost} has an answer. */
     default void onLoss(Runnable listener) {}
 

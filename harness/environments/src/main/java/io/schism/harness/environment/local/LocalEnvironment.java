@@ -1,5 +1,6 @@
 package io.schism.harness.environment.local;
 
+import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.clock.LocalProcess;
 import io.schism.harness.clock.VdsoClocks;
 import io.schism.harness.clock.VdsoProbe;
@@ -236,6 +237,11 @@ public final class LocalEnvironment implements Environment {
     }
 
     @Override
+    public Optional<InternalFailure> internalFailure() {
+        return proxy.defect();
+    }
+
+    @Override
     public Optional<Path> liveLog(Node node) {
         return Optional.of(directories.logs(node).resolve(LocalProcesses.LOG));
     }
@@ -288,7 +294,7 @@ public final class LocalEnvironment implements Environment {
         } catch (IOException e) {
             left.add("data under " + layout.dataDirectory() + " is not removed (" + e + ")");
         }
-        proxy.defect().ifPresent(defect -> left.add("the proxy had a defect: " + defect));
+        proxy.defect().ifPresent(defect -> left.add(defect.message()));
         if (!left.isEmpty()) {
             throw new EnvironmentException("tearing down the local environment: " + String.join("; ", left));
         }

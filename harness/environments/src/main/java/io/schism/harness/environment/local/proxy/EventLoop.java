@@ -1,5 +1,8 @@
 package io.schism.harness.environment.local.proxy;
 
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.Optional;
+import io.schism.harness.environment.InternalFailure;
 import io.schism.nemesis.DaemonThread;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,7 +40,7 @@ final class EventLoop implements AutoCloseable {
     private long timersMade;
     private boolean closePending;
     private volatile boolean closed;
-    private volatile @Nullable RuntimeException lastDefect;
+    private final AtomicReference<@Nullable InternalFailure> firstDefect = new AtomicReference<>();
 
     /** Called when a channel is ready. */
     @FunctionalInterface
@@ -52,6 +55,7 @@ final class EventLoop implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         thread = DaemonThread.of(name, this::run);
+        thread.setUncaughtExceptionHandler((dead, error) -> report(error));
         thread.start();
     }
 
@@ -88,11 +92,11 @@ final class EventLoop implements AutoCloseable {
         }
     }
 
-    /** As {@link #call}, but does nothing when the loop is closed. */
+    /** Runs the task on the loop and waits for it, unless the loop is closed. What it throws is reported as a defect. */
     void callUnlessClosed(Runnable task) {
         try {
             call(() -> {
-                task.run();
+                guarded(task);
                 return true;
             });
         } catch (IllegalStateException e) {
@@ -125,13 +129,13 @@ final class EventLoop implements AutoCloseable {
         closePending = true;
     }
 
-    void report(RuntimeException defect) {
-        lastDefect = defect;
+    void report(Throwable defect) {
+        firstDefect.compareAndSet(null, new InternalFailure("the proxy failed with " + defect, System.nanoTime()));
     }
 
-    /** An internal error of the proxy, or null; the run should report it. */
-    @Nullable RuntimeException lastDefect() {
-        return lastDefect;
+    /** Returns the first internal error of the proxy, if there was one. */
+    Optional<InternalFailure> firstDefect() {
+        return Optional.ofNullable(firstDefect.get());
     }
 
     private void run() {

@@ -1,5 +1,6 @@
 package io.schism.harness.environment.local.proxy;
 
+import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.environment.local.proxy.Connection.Route;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.FaultException;
@@ -227,9 +228,9 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         }
     }
 
-    /** An internal error of the proxy, whose effect could look like a fault; empty when there was none. */
-    public Optional<RuntimeException> defect() {
-        return Optional.ofNullable(loop.lastDefect());
+    /** Returns the first internal error of the proxy, whose effect could look like a fault, if there was one. */
+    public Optional<InternalFailure> defect() {
+        return loop.firstDefect();
     }
 
     private LinkState link(Node from, Node to) {
