@@ -2,6 +2,7 @@ package io.schism.results;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.Stalls;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -41,5 +42,26 @@ public record RunRecord(
             List<String> notes,
             List<RoleChange> roles) {
         this(info, history, faults, result, notes, roles, Traffic.NONE);
+    }
+
+    /** Returns the stalls of the harness. They are not among {@link #faults}, because they were not injected. */
+    public List<FaultWindow> stalls() {
+        return Stalls.in(history).periods().stream()
+                .map(stall -> new FaultWindow(
+                        stall.id(),
+                        stall.family(),
+                        "",
+                        stall.name(),
+                        stall.targets(),
+                        null,
+                        stall.from(),
+                        stall.to(),
+                        true,
+                        "clients and proxies did not run",
+                        "",
+                        null,
+                        List.of(),
+                        List.of()))
+                .toList();
     }
 }

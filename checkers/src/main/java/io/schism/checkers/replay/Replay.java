@@ -9,6 +9,7 @@ import io.schism.checkers.Findings;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.Stalls;
 import io.schism.checkers.replay.Execution.Contradiction;
 import io.schism.checkers.replay.StoreAnswer.Acquired;
 import io.schism.checkers.replay.StoreAnswer.Leased;
@@ -165,6 +166,8 @@ public final class Replay implements Checker {
             Leased answer = (Leased) StoreAnswer.of(
                     StoreRequest.of(sent.f(), sent.value()), history.get(place).value());
             long healed = FaultPeriod.in(history).stream()
+                    .filter(fault -> !Stalls.isStall(fault)
+                            || fault.from() <= history.get(place).time())
                     .mapToLong(FaultPeriod::to)
                     .max()
                     .orElse(0);

@@ -3,6 +3,7 @@ package io.schism.checkers.replica;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Findings;
 import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.Stalls;
 import io.schism.checkers.replica.Observation.Standing;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +100,7 @@ record Terms(Answers answers, Faults troubles) {
 
         private Stream<FaultPeriod> between(Standing first, Standing second) {
             return periods.stream()
-                    .filter(fault -> fault.targets().contains(first.node()))
+                    .filter(fault -> !Stalls.isStall(fault) && fault.targets().contains(first.node()))
                     .filter(fault -> fault.from() <= second.occasion().answered()
                             && (!fault.healed()
                                     || fault.to() >= first.occasion().asked()));

@@ -81,8 +81,7 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
         return part.verdict() == Verdict.INVALID && part.contradictedAt().orElse(spoilt) >= spoilt
                 ? CheckResult.unknown(
                         part.checker(),
-                        "the harness had damaged the cluster by then, so this does not count: "
-                                + part.reason())
+                        "the harness had damaged the cluster by then, so this does not count: " + part.reason())
                 : part;
     }
 

@@ -1,10 +1,11 @@
 package io.schism.harness.run;
 
-import io.schism.harness.environment.InternalFailure;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.Stalls;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.run.engine.Clock;
 import io.schism.harness.run.engine.Recorder;
 import io.schism.harness.run.replica.ReplicaWatch;
@@ -17,6 +18,7 @@ import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Healed;
 import io.schism.nemesis.run.Problem;
 import io.schism.nemesis.target.Node;
+import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.Exposures;
@@ -26,12 +28,14 @@ import io.schism.results.store.JsonLines;
 import io.schism.results.store.RunDirectory;
 import io.schism.workloads.client.Replica;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +54,8 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     private final Clock clock;
     private final AtomicLong unplanned = new AtomicLong();
     private final UnsavedWrites unsaved = new UnsavedWrites();
+    private final StallDetector detector;
+    private final LongSummaryStatistics stalls = new LongSummaryStatistics();
     private @Nullable RoleWatch roles;
     private final List<String> notes = Collections.synchronizedList(new ArrayList<>());
 
@@ -59,11 +65,18 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         this.recorder = recorder;
         this.faults = faults;
         this.clock = clock;
+        this.detector = new StallDetector(clock, this::stalled);
     }
 
-    /** Opens the files and starts the clock of the run. */
+    /** Opens the files, starts the clock of the run, and starts to record stalls of the harness. */
     static RunLog open(RunDirectory directory, RunInfo info) {
-        Clock clock = Clock.startingNow();
+        RunLog log = open(directory, info, Clock.startingNow());
+        log.detector.start();
+        return log;
+    }
+
+    /** Opens the files. Without the detector's thread, a stall is a gap on the clock between opening and closing. */
+    static RunLog open(RunDirectory directory, RunInfo info, Clock clock) {
         try {
             return new RunLog(
                     directory,
@@ -134,10 +147,35 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         }
     }
 
+    /** Records a stall as a fault of all nodes. It has no {@code planned} line, so a replay of the plan omits it. */
+    private void stalled(long from, long to) {
+        long id = nextId();
+        String name = "harness stall of " + Amounts.duration(to - from);
+        List<Node> nodes = info.nodes().stream().map(Node::new).toList();
+        phase(Stalls.FAMILY, id, "begun", name, nodes, Map.of("since", from));
+        phase(Stalls.FAMILY, id, "healed", name, nodes, Map.of());
+        stalls.accept(to - from);
+        try {
+            faults.append(new StallEvent(id, "begun", from, Stalls.FAMILY, name, info.nodes()));
+            faults.append(new StallEvent(id, "healed", to, Stalls.FAMILY, name, info.nodes()));
+        } catch (UncheckedIOException e) {
+            note(name + " is in the history, but could not be written to faults.jsonl: " + e.getMessage());
+        }
+    }
+
+    /** A line of {@code faults.jsonl}, with the keys of a {@link FaultEvent}. */
+    private record StallEvent(long id, String event, long time, String fault, String name, List<String> targets) {}
+
     /** Marks in the history when the environment failed, so that later operations are not checked. */
     void internalFailure(InternalFailure failure) {
         long since = Math.max(0, nanos() - (System.nanoTime() - failure.nanoTime()));
-        phase("harness", nextId(), CombinedChecker.HARNESS_FAILED, failure.message(), List.of(), Map.of("since", since));
+        phase(
+                "harness",
+                nextId(),
+                CombinedChecker.HARNESS_FAILED,
+                failure.message(),
+                List.of(),
+                Map.of("since", since));
     }
 
     /** Returns an id for an event outside the plan. It is negative because planned faults have positive ids. */
@@ -167,7 +205,14 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
 
     /** Ends the history and returns it. */
     History history() {
+        detector.close();
         recorder.close();
+        if (stalls.getCount() > 0) {
+            note("the harness stalled for " + Amounts.duration(stalls.getSum()) + " ("
+                    + Amounts.count(stalls.getCount(), "stall")
+                    + "; it was suspended, collected garbage or got no CPU),"
+                    + " which counts as a fault of all nodes");
+        }
         recorder.problem().ifPresent(this::note);
         return recorder.history();
     }
@@ -218,6 +263,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
 
     @Override
     public void close() {
+        detector.close();
         recorder.close();
         faults.close();
         if (roles != null) {

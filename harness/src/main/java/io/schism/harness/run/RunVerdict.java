@@ -1,12 +1,12 @@
 package io.schism.harness.run;
 
-import io.schism.harness.environment.InternalFailure;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.run.RunProgress.Phase;
 import io.schism.harness.run.engine.PhaseEnd;
 import io.schism.nemesis.run.NemesisSummary;

@@ -46,7 +46,8 @@ class InternalFailureTest {
                 Optional.of(new InternalFailure("the proxy failed", System.nanoTime())));
         TestedSystem system = stub(
                 TestedSystem.class, new CustomSystem("toy", cluster, false), "environment", Optional.of(environment));
-        SystemType type = stub(SystemType.class, CustomType.of(cluster, OwnSystems.workloads(""), false), "create", system);
+        SystemType type =
+                stub(SystemType.class, CustomType.of(cluster, OwnSystems.workloads(""), false), "create", system);
         RunConfiguration configuration = RunConfiguration.builder()
                 .system(type)
                 .workload("register")

@@ -44,7 +44,7 @@ class RunLogTest {
         RunInfo info = RunFacts.of(configuration, Systems.named("raft").create(), 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         History history;
-        try (RunLog ledger = RunLog.open(directory, info)) {
+        try (RunLog ledger = RunLog.open(directory, info, () -> 0)) {
             ledger.fault(new FaultEvent(KILL, 0, "kill:leader", List.of(), new Planned(KILL)));
             ledger.fault(new FaultEvent(PAUSE, 0, "pause:one", List.of(), new Planned(PAUSE)));
             ledger.fault(new FaultEvent(

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code report.html}: one run on one page that opens offline. */
@@ -78,7 +79,12 @@ public final class Report {
         data.put("timelines", evidence.drawings());
         data.put("axis", Map.of("end", end(run), "marks", evidence.moments()));
         data.put("cluster", cluster.empty() ? null : cluster.json());
-        data.put("charts", charts.empty() ? null : charts.json(run.faults()));
+        data.put(
+                "charts",
+                charts.empty()
+                        ? null
+                        : charts.json(Stream.concat(run.faults().stream(), run.stalls().stream())
+                                .toList()));
         String title = model.headline().verdict() + ": " + model.heading() + ", seed " + info.seed();
         return Page.withCharts(title, "report", model, data);
     }

@@ -1,5 +1,6 @@
 package io.schism.results.store;
 
+import io.schism.checkers.history.Stalls;
 import io.schism.nemesis.target.Link;
 import io.schism.results.FaultWindow;
 import java.nio.file.Path;
@@ -33,11 +34,12 @@ final class FaultLog {
             String problem) {}
 
     /**
-     * The faults in order of their numbers; none without a file. A line that a crash has torn is left out: a fault that never says "healed" tells the same.
+     * Returns the planned faults in order of their ids, or none if the file is missing. Skips stalls of the harness, which
+     * test nothing, and a line that a crash has truncated.
      */
     static List<FaultWindow> read(Path file) {
         return JsonLines.read(file, Told.class).stream()
-                .filter(line -> line.id != 0)
+                .filter(line -> line.id != 0 && !line.fault.equals(Stalls.FAMILY))
                 .collect(Collectors.groupingBy(Told::id, TreeMap::new, Collectors.toList()))
                 .values()
                 .stream()

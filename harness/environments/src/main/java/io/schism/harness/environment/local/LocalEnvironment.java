@@ -1,6 +1,5 @@
 package io.schism.harness.environment.local;
 
-import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.clock.LocalProcess;
 import io.schism.harness.clock.VdsoClocks;
 import io.schism.harness.clock.VdsoProbe;
@@ -8,6 +7,7 @@ import io.schism.harness.disk.NodeDisks;
 import io.schism.harness.environment.CpuLimits;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.environment.Launcher;
 import io.schism.harness.environment.Provisioning;
 import io.schism.harness.environment.Site;

@@ -6,8 +6,10 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.Stalls;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Enough requests succeeded, whatever the faults.
@@ -26,7 +28,7 @@ record SuccessShare(double least, long cutOff) implements Checker {
         long succeeded = history.operations().stream()
                 .filter(operation -> operation.ofClient() && operation.type() == Operation.Type.OK)
                 .count();
-        long all = Math.max(succeeded, history.invocations() - cutOff);
+        long all = Math.max(succeeded, history.invocations() - cutOff - lostToStalls(history));
         double share = all == 0 ? 0 : 100.0 * succeeded / all;
         boolean enough = all > 0 && succeeded * 100 >= least * all;
         return CheckResult.of(
@@ -39,5 +41,19 @@ record SuccessShare(double least, long cutOff) implements Checker {
                         least == Math.rint(least) ? Long.toString((long) least) : Double.toString(least),
                         cutOff == 0 ? "" : " (without " + cutOff + " that faults held back)"),
                 Map.of("succeeded", succeeded, "requests", all, "heldBack", cutOff));
+    }
+
+    /** Counts the requests that were open during a stall of the harness and did not succeed. */
+    private static long lostToStalls(History history) {
+        Stalls stalls = Stalls.in(history);
+        return IntStream.range(0, history.size())
+                .filter(i -> history.get(i).ofClient() && history.get(i).type() == Operation.Type.INVOKE)
+                .filter(i -> history.pairOf(i) != History.NONE)
+                .filter(i -> {
+                    Operation completion = history.get(history.pairOf(i));
+                    return completion.type() != Operation.Type.OK
+                            && stalls.nanosBetween(history.get(i).time(), completion.time()) > 0;
+                })
+                .count();
     }
 }

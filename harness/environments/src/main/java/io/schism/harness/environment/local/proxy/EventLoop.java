@@ -1,7 +1,5 @@
 package io.schism.harness.environment.local.proxy;
 
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.Optional;
 import io.schism.harness.environment.InternalFailure;
 import io.schism.nemesis.DaemonThread;
 import java.io.IOException;
@@ -13,6 +11,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +19,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -77,6 +77,6 @@ record CounterOfNodesWorkload(String name, int lowest) implements NodeWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(new ConvergentCounter());
+        return List.of(new UnlessStalled(new ConvergentCounter()));
     }
 }

@@ -91,9 +91,9 @@ record GrowingSetWorkload(String name, String type, String element, String eleme
     public List<Checker> checkers(CheckerOptions options) {
         // What a node lacks before the end may still be on its way.
         return List.of(
-                new ConvergentSet(),
+                new UnlessStalled(new ConvergentSet()),
                 new WhereRecorded(
                         operation -> UntilAgreed.FINAL.equals(operation.value()),
-                        new WithLatencies(new SetFull(false).withRepeats())));
+                        new UnlessStalled(new WithLatencies(new SetFull(false).withRepeats()))));
     }
 }

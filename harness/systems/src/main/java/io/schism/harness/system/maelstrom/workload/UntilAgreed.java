@@ -33,7 +33,7 @@ record UntilAgreed(
         int asked,
         Map<Integer, Object> answers)
         implements Generator {
-    private static final long LONGEST = 10_000_000_000L;
+    static final long LONGEST = 10_000_000_000L;
     private static final long PAUSE = 500_000_000;
     private static final int MOST_FINALS = 4;
     static final String FINAL = "final";

@@ -1,0 +1,65 @@
+package io.schism.harness.run;
+
+import io.schism.harness.run.engine.Clock;
+import io.schism.nemesis.DaemonThread;
+import io.schism.nemesis.Polling;
+import java.time.Duration;
+
+/**
+ * Detects stalls of this process: a thread reads the clock at short intervals and reports long gaps between two readings.
+ * This is the method of jHiccup. Thread-safe.
+ *
+ * @see io.schism.checkers.history.Stalls
+ */
+final class StallDetector implements AutoCloseable {
+    /** The usual election timeout. Shorter gaps are normal on a busy machine, and the checkers allow for them. */
+    static final Duration THRESHOLD = Duration.ofSeconds(1);
+
+    private static final Duration INTERVAL = Duration.ofMillis(50);
+
+    private final Clock clock;
+    private final Listener listener;
+    private long last;
+    private boolean closed;
+
+    /** Receives each stall after it has ended. Times are nanoseconds on the detector's clock. */
+    interface Listener {
+        void stalled(long from, long to);
+    }
+
+    StallDetector(Clock clock, Listener listener) {
+        this.clock = clock;
+        this.listener = listener;
+        this.last = clock.nanos();
+    }
+
+    /** Starts the thread that calls {@link #tick} until this detector is closed. */
+    void start() {
+        DaemonThread.start("schism-stall-detector", () -> {
+            boolean open = true;
+            while (open) {
+                open = Polling.sleep(INTERVAL) && tick();
+            }
+        });
+    }
+
+    /** Reads the clock and reports the gap since the last reading if it is a stall. Returns false once closed. */
+    synchronized boolean tick() {
+        if (closed) {
+            return false;
+        }
+        long from = last;
+        last = clock.nanos();
+        if (last - from >= THRESHOLD.toNanos()) {
+            listener.stalled(from, last);
+        }
+        return true;
+    }
+
+    /** Reports a stall that has only just ended, and stops. Idempotent. */
+    @Override
+    public synchronized void close() {
+        tick();
+        closed = true;
+    }
+}

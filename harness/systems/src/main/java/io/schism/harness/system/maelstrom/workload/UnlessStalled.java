@@ -1,0 +1,39 @@
+package io.schism.harness.system.maelstrom.workload;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Stalls;
+
+/**
+ * Wraps a checker of eventual convergence. Nodes exchange no messages while the harness is stalled, so a failure to
+ * converge is unknown if stalls took more than a quarter of the time that {@link UntilAgreed} gave them.
+ */
+record UnlessStalled(Checker convergence) implements Checker {
+    @Override
+    public String name() {
+        return convergence.name();
+    }
+
+    @Override
+    public CheckResult check(History history, Budget budget) {
+        CheckResult result = convergence.check(history, budget);
+        return result.verdict() == Verdict.INVALID && stalledBeforeFinalReads(history)
+                ? CheckResult.unknown(
+                        name(),
+                        "the harness stalled while the nodes converged, so this does not count: " + result.reason())
+                : result;
+    }
+
+    private static boolean stalledBeforeFinalReads(History history) {
+        Stalls stalls = Stalls.in(history);
+        return history.operations().stream()
+                .filter(operation -> UntilAgreed.FINAL.equals(operation.value()))
+                .findFirst()
+                .map(read ->
+                        stalls.nanosBetween(read.time() - UntilAgreed.LONGEST, read.time()) > UntilAgreed.LONGEST / 4)
+                .orElse(false);
+    }
+}
