@@ -1,6 +1,7 @@
 package io.schism.harness.custom;
 
 import io.schism.nemesis.catalog.FaultCatalog;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,6 +73,33 @@ final class CustomFaults {
                 ? Optional.empty()
                 : Optional.of("it needs " + cluster.getClass().getSimpleName() + " to implement "
                         + String.join(" and ", missing) + "; see ProcessCluster");
+    }
+
+    /**
+     * Checks that the cluster overrides none of the fault methods of {@link Cluster}, which are never called for processes.
+     *
+     * @throws IllegalArgumentException if it does
+     */
+    static void refuseIgnoredOverrides(ProcessCluster cluster) {
+        List<String> ignored = Arrays.stream(Cluster.class.getMethods())
+                .filter(method -> !method.getName().equals("ready"))
+                .filter(method -> METHODS.values().stream().anyMatch(names -> names.contains(method.getName())))
+                .filter(method -> overrides(cluster, method))
+                .map(Method::getName)
+                .sorted()
+                .toList();
+        if (!ignored.isEmpty()) {
+            throw new IllegalArgumentException(cluster.getClass().getSimpleName() + " overrides "
+                    + String.join(", ", ignored) + ", but Schism injects the faults of a ProcessCluster itself;"
+                    + " remove the overrides, or implement Cluster instead");
+        }
+    }
+
+    private static boolean overrides(Cluster cluster, Method method) {
+        return Arrays.stream(cluster.getClass().getMethods())
+                .anyMatch(each -> each.getName().equals(method.getName())
+                        && Arrays.equals(each.getParameterTypes(), method.getParameterTypes())
+                        && each.getDeclaringClass() != Cluster.class);
     }
 
     private static boolean implemented(Cluster cluster, String method) {

@@ -9,6 +9,7 @@ import io.schism.nemesis.schedule.Parameter;
 import io.schism.workloads.SessionWorkload;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -50,6 +51,16 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
     }
 
     @Override
+    public boolean startsOwnNodes() {
+        return !(cluster instanceof ProcessCluster);
+    }
+
+    @Override
+    public Optional<String> refusal(String program) {
+        return Optional.of(name + " chooses the program of its nodes itself and would ignore " + program + "; omit it");
+    }
+
+    @Override
     public String usualFaults() {
         return cluster instanceof ProcessCluster ? SystemType.super.usualFaults() : CustomFaults.possible(cluster);
     }
@@ -61,6 +72,7 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
         });
         Settings settings = Settings.of(settings(), options.settings());
         if (cluster instanceof ProcessCluster processes) {
+            CustomFaults.refuseIgnoredOverrides(processes);
             processes.set(settings.all());
             return new ProcessSystem(name, processes);
         }

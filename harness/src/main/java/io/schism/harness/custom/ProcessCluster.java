@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>Do not override the fault methods of {@link Cluster}, such as {@link #kill} and {@link #cut}. They would never be
+ * called, so a run refuses such a class.
+ *
  * <p>Each run starts new nodes with empty folders. Several threads may call the methods at once.
  */
 public abstract class ProcessCluster implements Cluster {

@@ -1,5 +1,6 @@
 package io.schism.harness.nights;
 
+import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.results.RunInfo;
 import io.schism.results.store.Json;
@@ -75,6 +76,12 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
     /** The same with only these settings. */
     Setup withSettings(Map<String, String> others) {
         return new Setup(faults, options, others);
+    }
+
+    /** Returns whether the system accepts another number of nodes. */
+    boolean resizable() {
+        return Systems.all().stream()
+                .noneMatch(type -> type.name().equals(options.get("system")) && type.startsOwnNodes());
     }
 
     int number(String option) {

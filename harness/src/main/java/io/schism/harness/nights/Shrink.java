@@ -214,7 +214,7 @@ public final class Shrink {
         try {
             int nodes = first.number(Setup.NODES);
             int clients = first.number(Setup.CONCURRENCY);
-            if (nodes > FEW_NODES) {
+            if (nodes > FEW_NODES && first.resizable()) {
                 // As many clients a node as before: workloads want a multiple of the nodes.
                 take(
                         smallest.with(Setup.NODES, Integer.toString(FEW_NODES))

@@ -2,6 +2,7 @@ package io.schism.harness.run;
 
 import io.schism.harness.disk.NodeDisks;
 import io.schism.harness.environment.Environment;
+import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.docker.DockerCleanup;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.environment.docker.DockerEnvironment;
@@ -38,6 +39,11 @@ public final class Environments {
             Consumer<String> narrator) {
         Optional<Environment> own = system.environment();
         if (own.isPresent()) {
+            if (!own.get().name().equals(configuration.environment())) {
+                throw new EnvironmentException(
+                        system.name() + " starts its nodes itself and cannot use --env " + configuration.environment()
+                                + "; use --env " + own.get().name());
+            }
             return own.get();
         }
         if (configuration.inContainers()) {
@@ -60,7 +66,7 @@ public final class Environments {
      * Takes the user's machines; the first {@code nodes} of them get a node.
      *
      * @param directory gives the run its name there, and receives the logs
-     * @throws io.schism.harness.environment.EnvironmentException when a machine refuses
+     * @throws EnvironmentException when a machine refuses
      */
     public static SshEnvironment machines(
             List<String> hosts, int nodes, TestedSystem system, Path directory, Consumer<String> narrator) {

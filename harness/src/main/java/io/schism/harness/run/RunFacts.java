@@ -1,13 +1,17 @@
 package io.schism.harness.run;
 
+import io.schism.harness.system.SystemType;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.Node;
+import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;
 import io.schism.workloads.client.Leases;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -47,6 +51,7 @@ final class RunFacts {
      */
     static TestedSystem system(
             RunConfiguration configuration, Workload workload, boolean versionsChange, Consumer<String> narrator) {
+        refuseIgnoredOptions(configuration);
         configuration.program().flatMap(configuration.system()::refusal).ifPresent(why -> {
             throw new IllegalArgumentException("--etcd-binary: " + why);
         });
@@ -60,6 +65,29 @@ final class RunFacts {
                     + system.name() + " does not offer; choose another --system or --workload");
         }
         return system;
+    }
+
+    /** Refuses options that a system which starts its own nodes would ignore, although the run would report them. */
+    private static void refuseIgnoredOptions(RunConfiguration configuration) {
+        SystemType type = configuration.system();
+        if (!type.startsOwnNodes()) {
+            return;
+        }
+        List<String> ignored = new ArrayList<>();
+        if (!configuration.environment().equals("local")) {
+            ignored.add("--env " + configuration.environment());
+        }
+        if (configuration.nodes() != type.usualNodes()) {
+            ignored.add("--nodes " + configuration.nodes());
+        }
+        if (configuration.keepData()) {
+            ignored.add("--keep-data");
+        }
+        if (!ignored.isEmpty()) {
+            throw new IllegalArgumentException(type.name() + " starts its " + Amounts.count(type.usualNodes(), "node")
+                    + " itself and would ignore " + String.join(" and ", ignored) + "; omit "
+                    + (ignored.size() == 1 ? "that option" : "these options"));
+        }
     }
 
     /** What {@code run.json} says before the run begins. */

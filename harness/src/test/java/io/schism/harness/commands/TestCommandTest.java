@@ -54,6 +54,7 @@ class TestCommandTest {
                 "--env docker --keep-data | --keep-data has no effect with --env docker",
                 "--image etcd:3.5 | --image has no effect with --env local",
                 "--plan ledger:power-failure --faults kill | --faults has no effect with --plan",
+                "--plan ledger:power-failure --optional-faults | --optional-faults has no effect with --plan",
                 "--plan ledger:power-failure --profile storm | --profile has no effect with --plan",
                 "--plan ledger:power-failure --targets leader | --targets has no effect with --plan",
                 "--plan ledger:power-failure --keep-quorum | --keep-quorum has no effect with --plan",

@@ -53,7 +53,7 @@ class ReadmissionTest {
         RunInfo info = RunFacts.of(configuration, system, 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         try (Environment environment = Environments.create(configuration, system, directory.path(), false, line -> {});
-                RunLog ledger = RunLog.open(directory, info, () -> 0)) {
+                RunLog ledger = RunLog.open(directory, info)) {
             environment.start(system);
             Readiness.await(environment, system, START);
             Controls controls = new FaultPlanning(configuration).controls(environment, system);

@@ -75,6 +75,14 @@ public interface SystemType {
         return 5;
     }
 
+    /**
+     * Returns whether the system starts its nodes itself. It then always has {@link #usualNodes} of them, and a run
+     * refuses the options that say where nodes run and how many there are.
+     */
+    default boolean startsOwnNodes() {
+        return false;
+    }
+
     /** The faults of a run when nobody names any, as {@code --faults} takes them. */
     default String usualFaults() {
         return "partition,kill,pause";
