@@ -1,6 +1,7 @@
 package io.schism.harness.timeouts;
 
 import io.schism.checkers.Verdict;
+import io.schism.harness.simulation.Outages.Way;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,22 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
             String why = String.valueOf(refused.getMessage());
             wrong.add(Character.toUpperCase(why.charAt(0)) + why.substring(1) + ".");
         }
+        // No follower waits longer than twice the election timeout, in etcd or in Ratis.
+        if (pause.compareTo(timeouts.election().multipliedBy(2)) > 0) {
+            wrong.add("A leader pause of " + Timeouts.words(pause) + " always causes an election: it is more than twice"
+                    + " the election timeout (" + Timeouts.words(timeouts.election()) + ").");
+        }
         return wrong;
+    }
+
+    /** Returns why the setting does not tolerate the pause in the simulation; empty if it does. Starts no cluster. */
+    public Optional<String> simulatedPauseProblem(Way way, long seed) {
+        Duration tolerated =
+                Forecast.of(conditions, timeouts, way, conditions.sync(), seed).riddenOut();
+        return tolerated.compareTo(pause) >= 0
+                ? Optional.empty()
+                : Optional.of("A leader pause of " + Timeouts.words(pause) + " can cause an election: " + timeouts
+                        + " tolerates up to " + Timeouts.words(tolerated) + " (simulated).");
     }
 
     /** Holds the demands against lost leaders; the simulation adds what this machine cannot show. */

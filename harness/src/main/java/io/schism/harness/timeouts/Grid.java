@@ -1,5 +1,6 @@
 package io.schism.harness.timeouts;
 
+import io.schism.harness.simulation.Outages.Way;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +44,19 @@ public record Grid(List<Forecast> settings) {
             candidates.add(conditions.usual());
         }
         return candidates;
+    }
+
+    /**
+     * Returns the longest pause for which a search can recommend a setting, if the given pause exceeds it. Simulates only
+     * the longest election timeout, and only for a pause that needs it.
+     */
+    public static Optional<Duration> exceededPauseLimit(Conditions conditions, Duration pause, Way way, long seed) {
+        return candidates(conditions, pause).stream()
+                .filter(each -> each.election().equals(LONGEST))
+                .map(each -> Forecast.of(conditions, each, way, conditions.sync(), seed))
+                .map(each -> each.riddenOut().multipliedBy(10).dividedBy(11))
+                .max(Comparator.naturalOrder())
+                .filter(limit -> pause.compareTo(limit) > 0);
     }
 
     private static List<Duration> elections(Duration least, Duration most) {

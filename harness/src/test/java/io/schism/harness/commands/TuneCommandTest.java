@@ -36,8 +36,7 @@ class TuneCommandTest {
         CommandRun run = CommandRun.of("tune", "--from-logs", log.toString());
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
-        assertThat(run.err())
-                .contains("no pause is noted in 1 file; give --pause yourself", "Logs are silent about short");
+        assertThat(run.err()).contains("no pause found in 1 file; set --pause instead", "Short pauses are not logged");
     }
 
     @Test
@@ -49,6 +48,59 @@ class TuneCommandTest {
         CommandRun run = CommandRun.of("tune", "--from-logs", log.toString(), "--check", "session-timeout=2s");
 
         assertThat(run.out()).contains("4.32 s", "is not above the pause (4.32 s)");
+    }
+
+    @Test
+    void rejectsTheSettingUnderWhichASlowSyncCostTheLeadership(@TempDir Path folder) throws IOException {
+        Path log = Files.writeString(folder.resolve("n1.log"), """
+                {"ts":"2026-02-03T08:12:03.000Z","msg":"slow fdatasync","took":"2.4s","expected-duration":"1s"}
+                {"ts":"2026-02-03T08:12:03.011Z","msg":"raft.node: 3c changed leader from 3c to 1a at term 8"}
+                """);
+
+        CommandRun run =
+                CommandRun.of("tune", "--from-logs", log.toString(), "--check", "heartbeat=100ms,election-timeout=1s");
+
+        assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
+        assertThat(run.out()).contains("elections: 1 (1 after a pause", "INVALID  A leader pause of 2.4 s always");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--seed=1 | 2 | UNKNOWN  No setting can be approved",
+                "--json | 2 | \"verdict\":\"unknown\"",
+                "--check=session-timeout=20s | 2 | term 8 (",
+                "--check=heartbeat=500ms,election-timeout=5s | 2 | 1 election that no logged pause explains",
+                "--check=heartbeat=100ms,election-timeout=1s | 1 | INVALID  A leader pause of 1.2 s can cause"
+            })
+    void approvesNothingWhileAnElectionIsUnexplained(String option, int exit, String text, @TempDir Path folder)
+            throws IOException {
+        Path log = Files.writeString(folder.resolve("n1.log"), """
+                2026-02-03 07:00:00.000000 W | wal: sync duration of 1.2s, expected less than 1s
+                2026-02-03 07:30:00.000000 W | wal: sync duration of 9
+                raft2026/02/03 08:12:03 INFO: raft.node: 3c changed leader from 3c to 1a at term 8
+                """);
+
+        CommandRun run = CommandRun.of("tune", "--from-logs", log.toString(), option);
+
+        assertThat(run.exit()).isEqualTo(exit);
+        assertThat(run.out()).contains(text);
+        assertThat(run.out() + run.err()).contains("could not parse 1 line", log + ":2");
+    }
+
+    @Test
+    void rejectsAPauseThatNoSettingToleratesAndOffersTheNextOne(@TempDir Path folder) throws IOException {
+        Path log = Files.writeString(folder.resolve("n1.log"), """
+                Detected pause in JVM or host machine approximately 0.620s with 0.600s GC time.
+                Detected pause in JVM or host machine approximately 95.100s without any GCs.
+                """);
+
+        CommandRun run = CommandRun.of("tune", "--system", "raft", "--from-logs", log.toString());
+
+        assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
+        assertThat(run.out())
+                .contains("INVALID  No setting", "shuts down after a pause of more than 60 s", "--pause 620ms");
     }
 
     @ParameterizedTest

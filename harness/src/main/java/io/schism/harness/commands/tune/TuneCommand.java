@@ -1,5 +1,6 @@
 package io.schism.harness.commands.tune;
 
+import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.Subcommand;
@@ -10,16 +11,16 @@ import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.timeouts.Check;
 import io.schism.harness.timeouts.Comparison;
 import io.schism.harness.timeouts.Conditions;
-import io.schism.harness.timeouts.LoggedPauses;
+import io.schism.harness.timeouts.Grid;
 import io.schism.harness.timeouts.Recommendation;
 import io.schism.harness.timeouts.SessionCheck;
 import io.schism.harness.timeouts.Timeouts;
 import io.schism.harness.timeouts.Tuning;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.Amounts;
+import io.schism.results.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -61,6 +62,8 @@ public final class TuneCommand extends Subcommand {
     private static final DateTimeFormatter FOLDER = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
 
     private static final Duration USUAL_PAUSE = Duration.ofMillis(500);
+    /** The default of {@code raft.server.close.threshold}. */
+    private static final Duration RATIS_CLOSE_THRESHOLD = Duration.ofSeconds(60);
     /** The defaults of etcd. */
     private static final Timeouts USUAL = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
 
@@ -137,7 +140,9 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--from-logs",
             paramLabel = "PATH",
-            description = "Use the longest pause in the logs of your nodes as --pause.")
+            description =
+                    "Use the longest pause in the logs of your nodes (a file, pipe or directory) as --pause. Approves nothing"
+                            + " if the logs contain unexplained elections.")
     private @Nullable Path logs;
 
     @Option(
@@ -193,16 +198,24 @@ public final class TuneCommand extends Subcommand {
         if (budget.isZero()) {
             throw new UsageException("--budget (0s) must be longer than nothing, such as 4m");
         }
+        if (logs != null && pause != null) {
+            throw new UsageException("--pause and --from-logs are mutually exclusive; leave one out");
+        }
         Conditions conditions = conditions();
         Path folder = runs.resolve("tune")
                 .resolve(LocalDateTime.now(ZoneId.systemDefault()).format(FOLDER));
-        Duration ridden = logs == null ? pause : logged(logs, json ? err : out);
+        Optional<LogSummary> log = Optional.ofNullable(logs).map(path -> LogSummary.read(path, json ? err : out));
+        Optional<String> objection = log.flatMap(LogSummary::objection);
+        Duration ridden = log.isPresent() ? log.get().pause() : pause;
         Way chosenWay = way == null ? conditions.usualWay() : way;
         Duration demanded = ridden == null ? Duration.ZERO : ridden;
         if (conditions.own()) {
             if (check != null) {
                 throw new UsageException(
                         "--check knows the settings of etcd and raft only; use --set or --try for " + system);
+            }
+            if (objection.isPresent()) {
+                return refuse(Verdict.UNKNOWN, objection.get(), out);
             }
             return new TuneComparison(
                             new Comparison(chosenWay, demanded, Optional.ofNullable(longestOutage), seed),
@@ -221,6 +234,13 @@ public final class TuneCommand extends Subcommand {
                 throw new UsageException("--max-outage needs --check; without it the shortest outage is looked for");
             }
             Duration harmless = ridden == null ? USUAL_PAUSE : ridden;
+            Optional<String> intolerable = intolerable(conditions, harmless, chosenWay, log);
+            if (intolerable.isPresent()) {
+                return refuse(Verdict.INVALID, intolerable.get(), out);
+            }
+            if (objection.isPresent()) {
+                return refuse(Verdict.UNKNOWN, objection.get(), out);
+            }
             TunePlan plan = new TunePlan(
                     conditions, conditions.software(conditions.usual()), harmless, chosenWay, budget, seed);
             return tune(plan, folder, json ? err : out, out);
@@ -233,10 +253,19 @@ public final class TuneCommand extends Subcommand {
             }
             SessionCheck leases =
                     session(conditions, asked.timeouts(), asked.session().get(), demanded);
+            if (objection.isPresent() && leases.wrongByItself().isEmpty()) {
+                return refuse(Verdict.UNKNOWN, objection.get(), out);
+            }
             return new TuneSessionCheck(leases, chosenWay, budget, seed, folder, aboutMachines(conditions))
                     .run(json ? err : out, out, json);
         }
         Check outages = new Check(conditions, asked.timeouts(), demanded, Optional.ofNullable(longestOutage));
+        if (objection.isPresent() && outages.wrongByItself().isEmpty()) {
+            // A measurement could not approve the setting, but the simulation can still reject it.
+            return outages.simulatedPauseProblem(chosenWay, seed)
+                    .map(problem -> refuse(Verdict.INVALID, problem, out))
+                    .orElseGet(() -> refuse(Verdict.UNKNOWN, objection.get(), out));
+        }
         return new TuneCheck(outages, chosenWay, budget, seed, folder, aboutMachines(conditions))
                 .run(json ? err : out, out, json);
     }
@@ -330,28 +359,29 @@ public final class TuneCommand extends Subcommand {
                         Amounts.count(processors, "processor"));
     }
 
-    private Duration logged(Path place, PrintWriter out) throws IOException {
-        if (pause != null) {
-            throw new UsageException("--pause and --from-logs say the same; leave one out");
-        }
-        if (!Files.isReadable(place)) {
-            throw new UsageException("--from-logs (" + place + ") cannot be read; give a file or a folder of logs");
-        }
-        LoggedPauses found;
-        try {
-            found = LoggedPauses.in(place);
-        } catch (IOException | UncheckedIOException e) {
-            throw new UsageException("--from-logs: " + e.getMessage());
-        }
-        if (found.longestFirst().isEmpty()) {
-            throw new UsageException("--from-logs (" + place + "): no pause is noted in "
-                    + Amounts.count(found.files(), "file") + "; give --pause yourself. " + LoggedPauses.SILENT);
-        }
-        Duration longest = found.longestFirst().get(0);
-        out.println("the longest pauses that your nodes noted: "
-                + found.longestFirst().stream().limit(5).map(Timeouts::words).collect(Collectors.joining(", "))
-                + ". " + LoggedPauses.SILENT);
-        return Duration.ofMillis(longest.toMillis() + 1);
+    /** Returns why a search is pointless; empty if some setting may tolerate the pause. */
+    private Optional<String> intolerable(Conditions conditions, Duration harmless, Way how, Optional<LogSummary> log) {
+        return Grid.exceededPauseLimit(conditions, harmless, how, seed)
+                .map(limit -> "No setting in the search range tolerates a pause of " + Timeouts.words(harmless)
+                        + "; the limit is " + Timeouts.words(limit) + " (simulated)."
+                        + (conditions.system().equals("raft") && harmless.compareTo(RATIS_CLOSE_THRESHOLD) > 0
+                                ? " By default, Apache Ratis also shuts down after a pause of more than 60 s."
+                                : "")
+                        + log.flatMap(summary -> summary.longestPauseWithin(limit))
+                                .map(next -> " Accept an election for such a pause, and tune for the longest logged one"
+                                        + " within the limit, " + Timeouts.words(next) + ": --pause " + next.toMillis()
+                                        + "ms")
+                                .orElse(" Accept an election for such a pause, and set a shorter --pause."));
+    }
+
+    /** Reports a verdict that needed no measurement and returns its exit code. */
+    private int refuse(Verdict verdict, String reason, PrintWriter out) {
+        out.println(
+                json
+                        ? Json.line(new TreeMap<>(Map.of("verdict", verdict.word(), "findings", List.of(reason))))
+                        : "\n" + verdict.word().toUpperCase(Locale.ROOT) + "  " + reason);
+        out.flush();
+        return ExitCode.of(verdict).number();
     }
 
     /**

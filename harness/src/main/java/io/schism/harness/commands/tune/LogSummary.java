@@ -1,0 +1,104 @@
+package io.schism.harness.commands.tune;
+
+import io.schism.harness.commands.console.UsageException;
+import io.schism.harness.timeouts.ClusterLogs;
+import io.schism.harness.timeouts.ClusterLogs.Cause;
+import io.schism.harness.timeouts.ClusterLogs.Election;
+import io.schism.harness.timeouts.Timeouts;
+import io.schism.results.Amounts;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns the logs of {@code --from-logs} into the pause to tolerate, and into text for the user. */
+record LogSummary(ClusterLogs logs) {
+    private static final int MAX_LISTED = 5;
+    private static final String SHORT_PAUSES =
+            "Short pauses are not logged: etcd logs heartbeats that are two intervals"
+                    + " late and syncs above 1 s, Apache Ratis JVM pauses above 300 ms (500 ms before version 3).";
+
+    /**
+     * Reads the logs and prints what they contain.
+     *
+     * @throws UsageException if they cannot be read, or contain neither a pause nor an unexplained election
+     */
+    static LogSummary read(Path path, PrintWriter out) {
+        if (!Files.isReadable(path)) {
+            throw new UsageException("--from-logs (" + path + ") cannot be read; give a file, a pipe or a directory");
+        }
+        ClusterLogs logs;
+        try {
+            logs = ClusterLogs.read(path);
+        } catch (IOException e) {
+            throw new UsageException("--from-logs: " + e.getMessage());
+        }
+        LogSummary summary = new LogSummary(logs);
+        if (!logs.unparsed().isEmpty()) {
+            out.println(
+                    "warning: could not parse " + Amounts.count(logs.unparsed().size(), "line")
+                            + " about a pause or an election: " + abbreviated(logs.unparsed()));
+            out.flush();
+        }
+        if (logs.pauses().isEmpty() && summary.objection().isEmpty()) {
+            throw new UsageException("--from-logs (" + path + "): no pause found in "
+                    + Amounts.count(logs.files(), "file") + "; set --pause instead. " + SHORT_PAUSES);
+        }
+        out.println("longest logged pauses: "
+                + (logs.pauses().isEmpty()
+                        ? "none"
+                        : abbreviated(
+                                logs.pauses().stream().map(Timeouts::words).toList()))
+                + ". " + SHORT_PAUSES);
+        out.println("logged elections: " + logs.elections().size()
+                + (logs.elections().isEmpty()
+                        ? ""
+                        : " (" + logs.elections(Cause.PAUSE).size() + " after a pause, "
+                                + logs.elections(Cause.START).size() + " at startup, "
+                                + logs.elections(Cause.TRANSFER).size() + " by leadership transfer, "
+                                + logs.elections(Cause.UNEXPLAINED).size() + " unexplained)"));
+        out.flush();
+        return summary;
+    }
+
+    /** Returns the pause that a setting must tolerate: just above the longest logged one, or zero if there is none. */
+    Duration pause() {
+        return logs.pauses().isEmpty() ? Duration.ZERO : roundedUp(logs.pauses().get(0));
+    }
+
+    /** Returns the longest logged pause that is within the limit, as a value for {@code --pause}. */
+    Optional<Duration> longestPauseWithin(Duration limit) {
+        return logs.pauses().stream()
+                .map(pause -> Duration.ofMillis(pause.plusNanos(999_999).toMillis()))
+                .filter(pause -> pause.compareTo(limit) <= 0)
+                .findFirst();
+    }
+
+    /** Returns why these logs cannot justify any setting; empty if every election in them has a known cause. */
+    Optional<String> objection() {
+        List<Election> unexplained = logs.elections(Cause.UNEXPLAINED);
+        if (unexplained.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("No setting can be approved: the logs contain "
+                + Amounts.count(unexplained.size(), "election") + " that no logged pause explains: "
+                + abbreviated(unexplained.stream()
+                        .map(each -> "term " + each.term() + " (" + each.source() + ")")
+                        .toList())
+                + ". The cause may be a crash, the network, or a pause that was not logged. Include the logs of all"
+                + " members, or set --pause instead of --from-logs.");
+    }
+
+    private static Duration roundedUp(Duration pause) {
+        return Duration.ofMillis(pause.toMillis() + 1);
+    }
+
+    private static String abbreviated(List<String> items) {
+        return items.size() <= MAX_LISTED
+                ? String.join(", ", items)
+                : String.join(", ", items.subList(0, MAX_LISTED)) + " and " + (items.size() - MAX_LISTED) + " more";
+    }
+}
