@@ -3,6 +3,7 @@ package io.schism.harness.timeouts;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.Site;
 import io.schism.harness.environment.process.SearchPath;
+import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -112,10 +113,8 @@ final class PacketLoss implements AutoCloseable {
     /** One for each rule; empty while there is no table. */
     private Optional<List<Long>> counters() {
         try {
-            Process process = new ProcessBuilder(nft, "list", "table", "inet", table)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            String text = Subprocess.run(Duration.ofSeconds(10), nft, "list", "table", "inet", table)
+                    .output();
             return text.contains("chain loss")
                     ? Optional.of(PACKETS.matcher(text)
                             .results()

@@ -1,12 +1,13 @@
 package io.schism.harness.clock;
 
+import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.Charset;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -136,17 +137,10 @@ public final class LocalProcess implements TargetProcess {
     }
 
     private void signal(String name) throws IOException {
-        Process kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid))
-                .redirectErrorStream(true)
-                .start();
-        try {
-            String answer = new String(kill.getInputStream().readAllBytes(), Charset.defaultCharset());
-            if (kill.waitFor() != 0) {
-                throw new IOException("kill -" + name + " " + pid + ": " + answer.trim());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while signalling process " + pid, e);
+        Subprocess.Result kill = Subprocess.run(Duration.ofSeconds(10), "kill", "-" + name, Long.toString(pid));
+        if (kill.exitCode() != 0) {
+            throw new IOException(
+                    "kill -" + name + " " + pid + ": " + kill.output().strip());
         }
     }
 

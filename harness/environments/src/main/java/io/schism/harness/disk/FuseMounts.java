@@ -1,11 +1,12 @@
 package io.schism.harness.disk;
 
+import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** The mounts of this machine that are Schism's. Stateless. */
 public final class FuseMounts {
@@ -58,17 +59,9 @@ public final class FuseMounts {
 
     private static void run(String script, Path mount) {
         try {
-            Process process = new ProcessBuilder("sh", "-c", script, mount.toString())
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .redirectError(ProcessBuilder.Redirect.DISCARD)
-                    .start();
-            if (!process.waitFor(PROGRAM_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (IOException absent) {
+            var unused = Subprocess.run(Duration.ofSeconds(PROGRAM_SECONDS), "sh", "-c", script, mount.toString());
+        } catch (IOException failed) {
             return; // the caller tries the next program
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -6,7 +6,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 
 /** What the operating system says about processes. Safe for several threads. */
 public interface ProcessTable {
@@ -101,10 +101,9 @@ public interface ProcessTable {
 
         private static String ask(String column, long pid) {
             try {
-                Process ps = new ProcessBuilder(List.of("ps", "-ww", "-o", column, "-p", Long.toString(pid)))
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-                return new String(ps.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1).strip();
+                ProcessBuilder ps = new ProcessBuilder("ps", "-ww", "-o", column, "-p", Long.toString(pid))
+                        .redirectError(ProcessBuilder.Redirect.DISCARD);
+                return Subprocess.run(Duration.ofSeconds(10), ps).output().strip();
             } catch (IOException e) {
                 return "";
             }

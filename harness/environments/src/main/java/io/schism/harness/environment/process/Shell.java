@@ -1,10 +1,10 @@
 package io.schism.harness.environment.process;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Starts scripts in a session of their own, where the machine has {@code setsid} or {@code perl}. Otherwise Ctrl-C in the terminal would also end
@@ -58,20 +58,7 @@ public final class Shell {
         // No "--" before the number: the shells of Debian and BusyBox do not accept it.
         String target =
                 groups() ? "kill -" + name + " -" + pid + " || kill -" + name + " " + pid : "kill -" + name + " " + pid;
-        Process process = new ProcessBuilder(List.of("sh", "-c", target))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try {
-            if (!process.waitFor(SIGNAL_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                throw new IOException("sending " + name + " to " + pid + " took more than " + SIGNAL_SECONDS + " s");
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while sending " + name + " to " + pid, e);
-        }
+        var unused = Subprocess.run(Duration.ofSeconds(SIGNAL_SECONDS), "sh", "-c", target);
     }
 
     /** Removes the variables that name a proxy: the node's traffic has to go through ours. */

@@ -1,11 +1,11 @@
 package io.schism.harness.system.etcd;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
  * @param text as the binary prints it
  */
 record EtcdVersion(int major, int minor, String text) implements Comparable<EtcdVersion> {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern NAMED = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+)(?:-([a-z]+)\\.?(\\d*))?\\S*");
     private static final Comparator<EtcdVersion> ORDER = Comparator.comparingInt(EtcdVersion::major)
             .thenComparingInt(EtcdVersion::minor)
@@ -35,21 +36,13 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
     static EtcdVersion of(String binary) {
         String printed;
         try {
-            Process process = new ProcessBuilder(binary, "--version")
-                    .redirectErrorStream(true)
-                    .start();
-            process.getOutputStream().close();
-            printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (!process.waitFor(10, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
+            printed = Subprocess.run(TIMEOUT, binary, "--version").output();
+        } catch (Subprocess.TimedOutException e) {
+            throw new EnvironmentException(e.getMessage() + "; is it etcd?", e);
         } catch (IOException e) {
             throw new EnvironmentException(
                     binary + " cannot be run; install etcd (Debian: apt-get install etcd-server) or give --etcd-binary",
                     e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted while asking " + binary + " for its version", e);
         }
         return parse(binary, printed);
     }

@@ -3,6 +3,7 @@ package io.schism.harness.system.kubernetes;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.process.SearchPath;
+import io.schism.harness.environment.process.Subprocess;
 import io.schism.harness.system.PinnedStores;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.GuardedObjects;
@@ -11,7 +12,6 @@ import io.schism.workloads.client.Stores;
 import io.schism.workloads.client.StreamedRanges;
 import io.schism.workloads.client.Watches;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -71,11 +71,9 @@ public final class ApiServers implements AutoCloseable {
      */
     public static String version(Path program) {
         try {
-            Process process = new ProcessBuilder(program.toString(), "--version")
-                    .redirectErrorStream(true)
-                    .start();
-            process.getOutputStream().close();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            String said = Subprocess.run(Duration.ofSeconds(30), program.toString(), "--version")
+                    .output()
+                    .strip();
             if (said.matches("Kubernetes v\\S+")) {
                 return said;
             }

@@ -2,12 +2,15 @@ package io.schism.harness.environment.docker.image;
 
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.process.SearchPath;
+import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
-import java.nio.charset.Charset;
 import java.nio.file.Path;
+import java.time.Duration;
 
 /** Programs installed on this machine. Stateless. */
 public final class Programs {
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
     private Programs() {}
 
     /**
@@ -25,17 +28,12 @@ public final class Programs {
     /** What a program prints, both streams. */
     static String output(String... command) {
         try {
-            Process process =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            process.getOutputStream().close();
-            String text = new String(process.getInputStream().readAllBytes(), Charset.defaultCharset());
-            if (process.waitFor() != 0) {
-                throw new EnvironmentException(String.join(" ", command) + " failed: " + text.strip());
+            Subprocess.Result result = Subprocess.run(TIMEOUT, command);
+            if (result.exitCode() != 0) {
+                throw new EnvironmentException(String.join(" ", command) + " failed: "
+                        + result.output().strip());
             }
-            return text;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted while running " + command[0], e);
+            return result.output();
         } catch (IOException e) {
             throw new EnvironmentException("cannot run " + command[0] + ": " + e.getMessage(), e);
         }

@@ -1,15 +1,14 @@
 package io.schism.harness.environment.docker.image;
 
 import io.schism.harness.environment.EnvironmentException;
-import java.io.BufferedReader;
+import io.schism.harness.environment.process.Subprocess;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -103,22 +102,15 @@ final class RootFilesystem {
     /** Adds the shared libraries of a program but for those in this folder, which are added with it. */
     private void libraries(Path program, Path folder) {
         try {
-            Process ldd = new ProcessBuilder("ldd", program.toString())
-                    .redirectErrorStream(true)
-                    .start();
-            try (BufferedReader lines =
-                    new BufferedReader(new InputStreamReader(ldd.getInputStream(), Charset.defaultCharset()))) {
-                for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                    Matcher library = LIBRARY.matcher(line);
-                    if (library.find() && !Path.of(library.group(1)).normalize().startsWith(folder)) {
-                        entries.putIfAbsent(library.group(1), new Entry(Path.of(library.group(1)), null, PROGRAM));
-                    }
+            // The exit code is ignored: ldd fails for a static program, which needs no libraries.
+            String output = Subprocess.run(Duration.ofMinutes(1), "ldd", program.toString())
+                    .output();
+            for (String line : output.lines().toList()) {
+                Matcher library = LIBRARY.matcher(line);
+                if (library.find() && !Path.of(library.group(1)).normalize().startsWith(folder)) {
+                    entries.putIfAbsent(library.group(1), new Entry(Path.of(library.group(1)), null, PROGRAM));
                 }
             }
-            ldd.waitFor(); // a static program makes it answer "not a dynamic executable" and 1, which is fine
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted while looking for the libraries of " + program, e);
         } catch (IOException e) {
             throw new EnvironmentException(
                     "cannot find the libraries of " + program + " (" + e.getMessage() + "); images need ldd", e);
