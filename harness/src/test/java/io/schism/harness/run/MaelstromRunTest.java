@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.schism.checkers.Verdict;
 import io.schism.harness.Needs;
 import io.schism.results.FaultWindow;
+import io.schism.results.report.ConsoleSummary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +68,37 @@ class MaelstromRunTest {
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
         assertThat(outcome.directory().resolve("messages.jsonl")).content().contains("\"gossip\"", "\"topology_ok\"");
+    }
+
+    @Test
+    void reportsAThreadThatDiesInANodeWithoutChangingTheVerdict() throws IOException {
+        Needs.program("python3", "python3");
+        Path program = Files.writeString(runs.resolve("dying_thread.py"), """
+            import json, sys, threading
+            def helper():
+                raise RuntimeError("the log is shorter than the commit index")
+            if "dies" in sys.argv:
+                thread = threading.Thread(target=helper)
+                thread.start()
+                thread.join()
+            for line in sys.stdin:
+                request = json.loads(line)
+                body = request["body"]
+                response = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]}
+                if "echo" in body:
+                    response["echo"] = body["echo"]
+                print(json.dumps({"src": request["dest"], "dest": request["src"], "body": response}), flush=True)
+            """);
+        String error = "on n0, n1 (2 times): RuntimeError: the log is shorter than the commit index";
+
+        RunOutcome outcome = run("python3", program + " dies", "echo");
+
+        assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
+        assertThat(ConsoleSummary.of(outcome.record(), "run", false)).containsIgnoringWhitespaces(error);
+        assertThat(outcome.directory().resolve("verdict.json")).content().contains(error);
+        assertThat(outcome.directory().resolve("report.html")).content().contains(error);
+        assertThat(run("python3", program.toString(), "echo").record().notes())
+                .noneMatch(note -> note.contains("uncaught"));
     }
 
     @Test

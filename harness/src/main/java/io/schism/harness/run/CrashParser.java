@@ -1,0 +1,144 @@
+package io.schism.harness.run;
+
+import java.util.List;
+import java.util.function.ObjLongConsumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes what language runtimes print for an uncaught exception or a panic, in the lines of one log. A stack trace
+ * alone does not count, because systems log many handled exceptions during faults. Python is the exception: its
+ * tracebacks look the same either way. Not thread-safe.
+ */
+final class CrashParser {
+    /** The start of a line that contains the error itself. */
+    private static final Pattern ERROR = Pattern.compile(String.join(
+            "|",
+            "Exception in thread \".*\" \\S|Terminating due to java\\.lang\\.", // JVM
+            "panic: |fatal error: ", // Go
+            "thread '.*' .*has overflowed its stack|thread \\d+ panic: ", // Rust, Zig
+            "FATAL ERROR: |Unhandled [Ee]xception[.:] |(PHP )?Fatal error: ", // Node.js, .NET, PHP, Swift, OCaml
+            "\\S+: \\S+:\\d+: .*Assertion .* failed|==\\d+==ERROR: \\w+Sanitizer", // C
+            "\\S+:\\d+:in .*\\([A-Z][\\w:]*\\)$")); // Ruby
+
+    /** The start of a line that announces an error, which follows on the next line. */
+    private static final Pattern HEADER = Pattern.compile(String.join(
+            "|",
+            "thread '.*' .*panicked at .*:$", // Rust
+            "terminate called after ", // C++
+            "# A fatal error has been detected by the Java Runtime"));
+
+    /** Rust before 1.73 and C++ without an exception object print a single line. */
+    private static final Pattern SINGLE_LINE = Pattern.compile("thread '.*' panicked at |terminate called without ");
+
+    /** What handlers of last resort write through a logger, after a prefix: Ratis, Kafka, Go's HTTP server, Kubernetes. */
+    private static final List<String> LOGGED =
+            List.of("threw an uncaught exception", "Uncaught exception", "http: panic serving", "Observed a panic");
+
+    private static final Pattern JAVA_EXCEPTION = Pattern.compile("[\\w.$]+(Exception|Error)(:|$)");
+    private static final Pattern CARET = Pattern.compile("\\s*+\\^++");
+
+    private final ObjLongConsumer<String> listener;
+    private State state = State.IDLE;
+    private String pending = "";
+    private long pendingLine;
+    /** The last Python exception. It is held back because the next traceback may continue its chain. */
+    private @Nullable Crash python;
+    /** The line after the last caret. Node.js prints the error there, and its version when it exits because of it. */
+    private @Nullable Crash afterCaret;
+
+    private enum State {
+        IDLE,
+        AFTER_HEADER,
+        AFTER_LOGGED,
+        AFTER_CARET,
+        IN_TRACEBACK
+    }
+
+    private record Crash(String text, long line) {}
+
+    /** Creates a parser that passes the text and line number of each crash to {@code listener}. */
+    CrashParser(ObjLongConsumer<String> listener) {
+        this.listener = listener;
+    }
+
+    /** Parses the next line of the log. */
+    void accept(String raw, long number) {
+        String line = raw.stripTrailing();
+        if (line.isEmpty() || line.equals("#") || continues(line, number)) {
+            return;
+        }
+        if (line.startsWith("During handling of the above") || line.startsWith("The above exception was the direct")) {
+            python = null;
+        }
+        flushPython();
+        if (line.endsWith("Traceback (most recent call last):") && !line.startsWith(" ")) {
+            await(State.IN_TRACEBACK, line, number);
+        } else if (starts(HEADER, line)) {
+            await(State.AFTER_HEADER, line, number);
+        } else if (starts(ERROR, line) || starts(SINGLE_LINE, line)) {
+            listener.accept(line, number);
+        } else if (LOGGED.stream().anyMatch(line::contains)) {
+            await(State.AFTER_LOGGED, line, number);
+        } else if (CARET.matcher(line).matches()) {
+            state = State.AFTER_CARET;
+        } else if (line.startsWith("Node.js v") && afterCaret != null) {
+            listener.accept(afterCaret.text(), afterCaret.line());
+            afterCaret = null;
+        }
+    }
+
+    /** Reports what is still pending at the end of the log. */
+    void finish() {
+        flushPython();
+        if (state != State.IDLE && state != State.AFTER_CARET) {
+            listener.accept(pending, pendingLine);
+        }
+    }
+
+    /** Returns whether the line belongs to the crash that an earlier line began. */
+    private boolean continues(String line, long number) {
+        State before = state;
+        state = State.IDLE;
+        switch (before) {
+            case IDLE -> {
+                return false;
+            }
+            case AFTER_HEADER -> listener.accept(pending + " " + line.strip(), pendingLine);
+            case AFTER_LOGGED -> {
+                boolean exception = starts(JAVA_EXCEPTION, line);
+                listener.accept(exception ? line : pending, pendingLine);
+                return exception;
+            }
+            case AFTER_CARET -> {
+                afterCaret = new Crash(line.strip(), number);
+                return false;
+            }
+            case IN_TRACEBACK -> {
+                if (Character.isWhitespace(line.charAt(0))) {
+                    state = State.IN_TRACEBACK;
+                } else {
+                    python = new Crash(line, number);
+                }
+            }
+        }
+        return true;
+    }
+
+    private void await(State next, String line, long number) {
+        state = next;
+        pending = line;
+        pendingLine = number;
+    }
+
+    private void flushPython() {
+        if (python != null) {
+            listener.accept(python.text(), python.line());
+            python = null;
+        }
+    }
+
+    private static boolean starts(Pattern pattern, String line) {
+        return pattern.matcher(line).lookingAt();
+    }
+}
