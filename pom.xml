@@ -306,8 +306,6 @@
           <version>3.14.1</version>
           <configuration>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-try,-serial,-options</arg>
-              <arg>-Werror</arg>
               <arg>-parameters</arg>
             </compilerArgs>
             <showWarnings>true</showWarnings>
@@ -319,7 +317,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${schism.test.jvm}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow ${schism.test.jvm}</argLine>
             <excludedGroups>${schism.excludedGroups}</excludedGroups>
             <environmentVariables>
               <!-- As ./schism sets them: Testcontainers' reaper cannot be pulled everywhere and is never needed. -->
@@ -367,10 +365,14 @@
   </build>
 
   <profiles>
-    <!-- On by default. -Dquick leaves the analysis out, for the launcher's first build and while one types. -->
+    <!--
+      Lint, Error Prone and the format check. -Dquick skips them, as ./schism does. They also stay off on JDKs newer than
+      the range below: each JDK adds warnings and changes the javac internals that the tools use. Try one with -Panalysis.
+    -->
     <profile>
       <id>analysis</id>
       <activation>
+        <jdk>[17,26)</jdk>
         <property>
           <name>!quick</name>
         </property>
@@ -380,6 +382,12 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-try,-serial,-options</arg>
+                <arg>-Werror</arg>
+              </compilerArgs>
+            </configuration>
             <executions>
               <execution>
                 <id>default-compile</id>

@@ -1,5 +1,6 @@
 package io.schism.harness.disk;
 
+import io.schism.harness.environment.process.JvmOptions;
 import io.schism.harness.environment.process.LineProcess;
 import io.schism.nemesis.FaultException;
 import java.io.IOException;
@@ -38,6 +39,8 @@ final class DiskProcess implements AutoCloseable {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:-UsePerfData",
+                JvmOptions.ALLOW_NATIVE_ACCESS,
+                JvmOptions.ALLOW_UNSAFE,
                 // By default the JVM warns on its standard output, where the answers are.
                 "-Xlog:disable",
                 "-Xlog:all=warning:stderr",

@@ -41,6 +41,7 @@ public abstract class OperatorContract {
     private static final Duration START = SharedCluster.READY;
 
     @RegisterExtension
+    @SuppressWarnings("this-escape") // the cluster calls back only when the first test starts
     final SharedCluster<Environment> cluster = new SharedCluster<>(this::system, this::environment);
 
     protected Environment environment;

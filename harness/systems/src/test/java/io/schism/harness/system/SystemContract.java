@@ -59,6 +59,7 @@ public abstract class SystemContract {
     protected static final Duration START = SharedCluster.READY;
 
     @RegisterExtension
+    @SuppressWarnings("this-escape") // the cluster calls back only when the first test starts
     final SharedCluster<LocalEnvironment> cluster =
             new SharedCluster<>(this::system, directory -> LocalEnvironment.create(LocalLayout.of(3, directory)));
 

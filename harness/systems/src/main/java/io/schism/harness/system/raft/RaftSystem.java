@@ -5,6 +5,7 @@ import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.Launch;
 import io.schism.harness.environment.Site;
 import io.schism.harness.environment.docker.image.Recipe;
+import io.schism.harness.environment.process.JvmOptions;
 import io.schism.harness.system.CatchUpMembership;
 import io.schism.harness.system.NodePoll;
 import io.schism.harness.system.OperatorClient;
@@ -50,6 +51,8 @@ final class RaftSystem implements TestedSystem {
             "-XX:MaxDirectMemorySize=64m",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:-UsePerfData",
+            JvmOptions.ALLOW_NATIVE_ACCESS,
+            JvmOptions.ALLOW_UNSAFE,
             "-Djava.net.preferIPv4Stack=true",
             "-Dorg.slf4j.simpleLogger.defaultLogLevel=info",
             "-Dorg.slf4j.simpleLogger.showDateTime=true",

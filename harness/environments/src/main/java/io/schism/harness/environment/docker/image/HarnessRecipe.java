@@ -1,5 +1,6 @@
 package io.schism.harness.environment.docker.image;
 
+import io.schism.harness.environment.process.JvmOptions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ final class HarnessRecipe {
     private static final String LAUNCHER = """
             #!/bin/sh
             export SCHISM_ETCD_DIR=/opt/etcd LANG=C.UTF-8
-            exec %s/bin/java -Djdk.console=java.base -cp '%s' %s "$@"
+            exec %s/bin/java %s %s -Djdk.console=java.base -cp '%s' %s "$@"
             """;
 
     private HarnessRecipe() {}
@@ -27,7 +28,12 @@ final class HarnessRecipe {
         for (String tool : TOOLS) {
             programs.put("/usr/bin/" + tool, Programs.need(tool, "coreutils util-linux procps"));
         }
-        String launcher = LAUNCHER.formatted(Recipe.RUNTIME, Recipe.classPathInImage(), main.getName());
+        String launcher = LAUNCHER.formatted(
+                Recipe.RUNTIME,
+                JvmOptions.ALLOW_NATIVE_ACCESS,
+                JvmOptions.ALLOW_UNSAFE,
+                Recipe.classPathInImage(),
+                main.getName());
         List<Path> hashed = new ArrayList<>(programs.values());
         hashed.addAll(Recipe.classPath().sorted().toList());
         hashed.add(Recipe.javaHome().resolve("release"));

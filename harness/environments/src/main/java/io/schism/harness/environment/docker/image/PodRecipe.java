@@ -1,6 +1,7 @@
 package io.schism.harness.environment.docker.image;
 
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.process.JvmOptions;
 import io.schism.harness.environment.process.SearchPath;
 import io.schism.harness.shaper.Shaper;
 import java.io.IOException;
@@ -32,7 +33,8 @@ final class PodRecipe {
 
     /** The command that runs the shaper; its heap is enough for ten packets a millisecond. */
     static final String SHAPER = Recipe.RUNTIME
-            + "/bin/java -Xmx48m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp " + CLASSES
+            + "/bin/java -Xmx48m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "
+            + JvmOptions.ALLOW_NATIVE_ACCESS + " " + JvmOptions.ALLOW_UNSAFE + " -cp " + CLASSES
             + ":" + JARS + "/* " + Shaper.class.getName();
 
     private PodRecipe() {}

@@ -22,7 +22,6 @@ final class Endpoint {
         return channel;
     }
 
-    /** Replaces the handler of its events. */
     /** The port of the other side; 0 when the connection is gone. */
     int remotePort() {
         try {
@@ -32,6 +31,7 @@ final class Endpoint {
         }
     }
 
+    /** Replaces the handler of its events. */
     void handler(EventLoop.Handler handler) {
         key.attach(handler);
     }
