@@ -33,7 +33,10 @@ import picocli.CommandLine.Option;
             "Also removes leftover processes, control groups and mounts of local runs. Histories, verdicts and reports"
                     + " are kept. Do not use it while another run is in progress."
         },
-        footer = {"", "Exit codes: 0 done, 64 wrong usage, 70 Docker is installed but does not answer."})
+        footer = {
+            "",
+            "Exit codes: 0 done (also when Docker is not running), 64 wrong usage, 70 something could not be removed from Docker."
+        })
 final class CleanCommand extends Subcommand {
     private static final List<String> NODE_DATA = List.of("disks", "data");
 
@@ -73,31 +76,27 @@ final class CleanCommand extends Subcommand {
         }
         done.addAll(ControlGroupCleanup.ofThisMachine().remove(run));
         done.addAll(SshHosts.clean(hosts));
-        Optional<String> silent = containers(done);
+        Optional<String> unreachable = DockerEngine.refusal();
+        Optional<String> failure = unreachable.isEmpty() ? removeContainers(done) : Optional.empty();
         done.addAll(nodeData());
         if (run.isEmpty()) {
             done.addAll(ScratchFiles.removeOfTheDead()); // their names do not say which run they belong to
         }
         done.forEach(out::println);
-        if (done.isEmpty()) {
-            out.println(silent.isEmpty() ? "nothing to clean up" : "nothing to clean up outside containers");
+        if (done.isEmpty() && failure.isEmpty()) {
+            out.println(unreachable.isEmpty() ? "nothing to clean up" : "nothing to clean up outside containers");
         }
-        if (silent.isPresent() && !installed()) {
-            out.println("containers were not checked: Docker is not installed");
-        }
+        unreachable.ifPresent(reason ->
+                out.println("containers were not checked: " + (installed() ? reason : "Docker is not installed")));
         out.flush();
-        if (silent.isPresent() && installed()) {
-            throw new EnvironmentException("containers were not checked: " + silent.get());
+        if (failure.isPresent()) {
+            throw new EnvironmentException(failure.get());
         }
         return ExitCode.VALID.number();
     }
 
-    /** Removes what runs left in Docker; returns the reason when that is not possible. */
-    private Optional<String> containers(List<String> done) {
-        Optional<String> refusal = DockerEngine.refusal();
-        if (refusal.isPresent()) {
-            return refusal;
-        }
+    /** Removes what runs left in Docker; returns the reason if that fails. */
+    private Optional<String> removeContainers(List<String> done) {
         try {
             new DockerCleanup(DockerEngine.connect())
                     .remove(run.map(DockerCleanup::name))

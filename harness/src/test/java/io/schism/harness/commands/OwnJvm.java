@@ -1,5 +1,6 @@
 package io.schism.harness.commands;
 
+import io.schism.harness.environment.process.JvmOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,9 +36,25 @@ final class OwnJvm {
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
+    /** The exit code of a process, and its standard output and standard error combined. */
+    record Result(int exit, String output) {
+        static Result of(ProcessBuilder program) throws IOException, InterruptedException {
+            Process process = program.redirectErrorStream(true).start();
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            return new Result(process.waitFor(), output);
+        }
+    }
+
+    /** Runs the program to its end. */
+    static Result run(Map<String, String> environment, String... arguments) throws IOException, InterruptedException {
+        return Result.of(program(environment, arguments));
+    }
+
     private static ProcessBuilder program(Map<String, String> environment, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                JvmOptions.ALLOW_NATIVE_ACCESS,
+                JvmOptions.ALLOW_UNSAFE,
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
