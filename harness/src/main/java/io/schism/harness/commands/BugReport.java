@@ -36,6 +36,14 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
         return enough && healthy.acquitted();
     }
 
+    /** Whether definite verdicts contradict the row. Unknown runs alone never do. */
+    boolean contradicted() {
+        boolean missed = bug.expected() != Expected.HUNTED
+                && convictions() == 0
+                && guilty.stream().anyMatch(Trial::acquitted);
+        return !broken() && (missed || healthy.convicted());
+    }
+
     /** Whether one side could not be run, so that the results say nothing. */
     boolean broken() {
         return healthy.broken() || guilty.stream().anyMatch(Trial::broken);

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "Exit codes: 0 all as expected, 1 not all as expected, 2 stopped, 64 wrong usage, 70 a bug could not be tried.",
+            "Exit codes: 0 all as expected, 1 not all as expected, 2 stopped or unknown, 64 wrong usage, 70 a bug could not be tried.",
             "A bug of etcd needs the version that --list NAME shows. If it is missing, you are told how to get it.",
             "A hunted bug has not shown in any run yet, so either result is as expected.",
             "Ctrl-C ends the command; the current run is not counted."
@@ -114,10 +114,13 @@ final class BugsCommand extends Subcommand {
 
     /** An unexpected result counts more than a bug that could not be tried. */
     private static ExitCode exit(List<BugReport> reports, boolean refused) {
-        if (reports.stream().anyMatch(report -> !report.asExpected() && !report.broken())) {
+        if (reports.stream().anyMatch(BugReport::contradicted)) {
             return ExitCode.INVALID;
         }
-        return refused || reports.stream().anyMatch(BugReport::broken) ? ExitCode.HARNESS : ExitCode.VALID;
+        if (refused || reports.stream().anyMatch(BugReport::broken)) {
+            return ExitCode.HARNESS;
+        }
+        return reports.stream().allMatch(BugReport::asExpected) ? ExitCode.VALID : ExitCode.UNKNOWN;
     }
 
     /** Why the bug cannot be tried with the systems that are here, and how to fix that, in one line. */

@@ -7,11 +7,13 @@ import io.schism.harness.commands.simulate.SimulateCommand;
 import io.schism.harness.commands.tune.TuneCommand;
 import io.schism.harness.custom.OwnSystems;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.run.Heap;
 import io.schism.harness.run.Version;
 import io.schism.nemesis.schedule.Durations;
 import io.schism.results.store.RunStoreException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -87,7 +89,15 @@ public final class Main implements Runnable {
     public static void main(String[] arguments) {
         Thread.setDefaultUncaughtExceptionHandler(Main::unhandled);
         List<String> words = List.of(arguments);
-        System.exit(commandLine(words::contains).execute(arguments));
+        int exit = ExitCode.HARNESS.number();
+        try {
+            exit = commandLine(words::contains).execute(arguments);
+        } catch (RuntimeException | Error e) {
+            crashed(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
+        } finally {
+            // Left to itself, the JVM would exit with 1, which means invalid.
+            System.exit(exit);
+        }
     }
 
     /** The command line with all subcommands; tests set its writers. */
@@ -108,7 +118,19 @@ public final class Main implements Runnable {
         line.setCaseInsensitiveEnumValuesAllowed(true);
         line.setParameterExceptionHandler(Main::misused);
         line.setExecutionExceptionHandler(Main::failed);
+        line.setExecutionStrategy(Main::execute);
+        line.setExitCodeExceptionMapper(e -> ExitCode.HARNESS.number()); // picocli's default is 1
         return line;
+    }
+
+    /** Runs the chosen command. picocli passes exceptions to {@link #failed}, but lets errors through. */
+    private static int execute(ParseResult parsed) {
+        try {
+            return new CommandLine.RunLast().execute(parsed);
+        } catch (Error e) {
+            crashed(e, parsed.commandSpec().commandLine().getErr());
+            return ExitCode.HARNESS.number();
+        }
     }
 
     /** The command that starts this program once more, with the same class path and options of the JVM. */
@@ -129,7 +151,7 @@ public final class Main implements Runnable {
                         + String.join(", ", spec.commandLine().getSubcommands().keySet()));
     }
 
-    /** A thread of a library that dies, for example during clean-up when Docker is already gone, prints one line and does no other harm. */
+    /** A thread of a library that dies, for example during clean-up when Docker is already gone, prints one line. */
     private static void unhandled(Thread thread, Throwable e) {
         System.err.println("schism: " + thread.getName() + " ended with " + e);
         if (System.getenv(TRACE) != null) {
@@ -175,12 +197,18 @@ public final class Main implements Runnable {
             }
             return ExitCode.HARNESS.number();
         }
-        boolean trace = System.getenv(TRACE) != null;
-        complain(line.getErr(), e + (trace ? "" : "; set " + TRACE + "=1 to see where"));
-        if (trace) {
-            e.printStackTrace(line.getErr());
-        }
+        crashed(e, line.getErr());
         return ExitCode.HARNESS.number();
+    }
+
+    /** Reports an unexpected exception or error in one line. */
+    private static void crashed(Throwable e, PrintWriter err) {
+        boolean trace = System.getenv(TRACE) != null;
+        complain(err, Heap.exhaustion(e).orElseGet(() -> e + (trace ? "" : "; set " + TRACE + "=1 to see where")));
+        if (trace) {
+            e.printStackTrace(err);
+            err.flush();
+        }
     }
 
     private static void complain(PrintWriter err, String message) {

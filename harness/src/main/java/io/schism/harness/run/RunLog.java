@@ -236,14 +236,15 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     RunOutcome conclude(CheckResult result, History history) {
         RunInfo ended = info.endedAt(Instant.now());
         directory.writeInfo(ended);
+        NodeLogScan.notes(directory.path()).forEach(this::note);
         directory.writeVerdict(result, List.copyOf(notes));
         RunRecord record = record(ended, result, history);
         try {
             directory.writeReport(Report.html(record, directory.path().toString()));
             Report.picture(record).ifPresent(directory::writePicture);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // The page contains arbitrary answers of the system; an error in it must not lose the verdict.
-            note("the report could not be written: " + e);
+            note("the report could not be written: " + Heap.exhaustion(e).orElseGet(e::toString));
             directory.writeVerdict(result, List.copyOf(notes));
             record = record(ended, result, history);
         }

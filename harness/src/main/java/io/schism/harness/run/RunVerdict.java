@@ -45,6 +45,11 @@ final class RunVerdict {
         findings.add(0, CheckResult.unknown("harness", failure.message() + "; later operations were not checked"));
     }
 
+    /** Records that the harness could not finish the run. This comes first, because it explains other unknown results. */
+    void harnessFailed(String reason) {
+        findings.add(0, CheckResult.unknown("harness", reason));
+    }
+
     /** A phase of the clients has ended. One that was cut short leaves the run unknown. */
     void ended(PhaseEnd end, RunProgress progress, Duration timeLimit) {
         if (end.reason() == PhaseEnd.Reason.BROKEN) {
@@ -62,15 +67,15 @@ final class RunVerdict {
     }
 
     /** The run broke off, so it cannot be valid; returns why, in words. */
-    String brokeOff(RuntimeException failed) {
+    String brokeOff(Throwable failed) {
         StackTraceElement[] trace = failed.getStackTrace();
         // An environment says in its message what to mend; anything else is a mistake of ours, to be found by its
         // place.
         String what = failed instanceof EnvironmentException
                 ? String.valueOf(failed.getMessage())
                 : failed + (trace.length == 0 ? "" : ", at " + trace[0]);
-        String why = "the run broke off: " + what;
-        doubt("harness", why);
+        String why = "the run broke off: " + Heap.exhaustion(failed).orElse(what);
+        harnessFailed(why);
         return why;
     }
 

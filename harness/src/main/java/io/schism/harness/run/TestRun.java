@@ -88,7 +88,12 @@ public final class TestRun {
                 log = RunLog.open(directory, info);
                 system.historyBegins(log.nanos());
                 log.watchRoles(system, environment);
-                drive(environment, controls, faults, log, verdict);
+                JvmWatchdog watchdog = JvmWatchdog.start(
+                        () -> progress.phase() == Phase.RUNNING && Heap.nearlyFull(), this::stopEngine);
+                try (watchdog) {
+                    drive(environment, controls, faults, log, verdict, watchdog);
+                }
+                watchdog.problem().ifPresent(verdict::harnessFailed);
             } finally {
                 environment.lost().ifPresent(verdict::lost);
                 recordInternalFailure(environment, log, verdict);
@@ -98,6 +103,11 @@ public final class TestRun {
             if (log == null) {
                 system.conclude(); // what it has recorded may tell why
                 throw unbegun(failed, store, directory);
+            }
+            brokeOff(failed, log, verdict);
+        } catch (Error failed) {
+            if (log == null) {
+                throw failed;
             }
             brokeOff(failed, log, verdict);
         } finally {
@@ -120,7 +130,7 @@ public final class TestRun {
     }
 
     /** What was recorded is judged whatever happens to the harness; it cannot be valid then. */
-    private void brokeOff(RuntimeException failed, RunLog log, RunVerdict verdict) {
+    private void brokeOff(Throwable failed, RunLog log, RunVerdict verdict) {
         String why = verdict.brokeOff(failed);
         narrator.accept(why);
         log.note(why + "; what was recorded until then was checked");
@@ -135,6 +145,13 @@ public final class TestRun {
             running.stop();
         } else if (thread != null) {
             thread.interrupt();
+        }
+    }
+
+    private void stopEngine() {
+        Engine running = engine;
+        if (running != null) {
+            running.stop();
         }
     }
 
@@ -153,7 +170,12 @@ public final class TestRun {
     }
 
     private void drive(
-            Environment environment, Controls controls, FaultPlanning.Faults faults, RunLog log, RunVerdict verdict) {
+            Environment environment,
+            Controls controls,
+            FaultPlanning.Faults faults,
+            RunLog log,
+            RunVerdict verdict,
+            JvmWatchdog watchdog) {
         EngineOptions limits = EngineOptions.of(options.concurrency(), configuration.seed())
                 .withCallLimit(configuration.callTimeout().plus(CALL_GRACE));
         try (Engine driving = new Engine(
@@ -161,7 +183,7 @@ public final class TestRun {
                 Nemesis nemesis = planning.nemesis(controls, log::nanos, progress.noting(log::fault));
                 @Nullable ReplicaWatch replicas = log.watch(system, environment)) {
             engine = driving;
-            if (progress.stopped()) {
+            if (progress.stopped() || watchdog.threadDied()) {
                 driving.stop(); // stop() came before there was an engine
             }
             progress.follow(driving);
@@ -179,11 +201,11 @@ public final class TestRun {
             nemesis.stop();
             verdict.faults(nemesis.summary(), planning.missing(nemesis.summary()));
             nemesis.summary().leftOutInWords().forEach(left -> log.note("left out " + left));
-            if (environment.lost().isPresent()) {
+            if (environment.lost().isPresent() || watchdog.threadDied()) {
                 return;
             }
             awaitRecovery(environment, controls, log, verdict);
-            if (environment.lost().isPresent()) {
+            if (environment.lost().isPresent() || watchdog.threadDied()) {
                 return;
             }
             progress.enter(Phase.FINAL_READS);

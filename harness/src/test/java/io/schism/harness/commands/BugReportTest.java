@@ -37,6 +37,12 @@ class BugReportTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1, 0, false", "1, 2, false", "2 2, 0, false", "70, 0, false", "2 0, 0, true", "1, 1, true"})
+    void isContradictedOnlyByDefiniteVerdicts(String guilty, int healthy, boolean contradicted) {
+        assertThat(report(Expected.CONVICTED, guilty, healthy).contradicted()).isEqualTo(contradicted);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, 0, false", "0, 0, false", "2, 1, false", "70, 0, true", "1, 70, true", "64, 0, true"})
     void knowsWhenASideCouldNotBeRun(String guilty, int healthy, boolean broken) {
         assertThat(report(Expected.CONVICTED, guilty, healthy).broken()).isEqualTo(broken);

@@ -9,12 +9,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Ctrl-C and SIGTERM stop a run early instead of ending the program; a second signal ends the program. A shutdown hook would not work: the
+ * Makes Ctrl-C, SIGTERM and SIGHUP stop a run early instead of ending the program; a second signal ends the program. A shutdown hook would not work: the
  * hooks of libraries run at the same time, and one of them removes containers that still have to be healed. The JDK's signal class is used by
  * reflection, because the compiler warns about it and the warning cannot be suppressed. Where the class is missing, a signal ends the program.
  */
 public final class Interrupts implements AutoCloseable {
-    private static final String[] SIGNALS = {"INT", "TERM"};
+    private static final String[] SIGNALS = {"INT", "TERM", "HUP"};
+
+    /** A terminal that closes can send this twice, from the shell and from the kernel, so it never counts as a second signal. */
+    private static final String HANGUP = "SIGHUP";
 
     private final Object[] former = new Object[SIGNALS.length];
     private final AtomicBoolean asked = new AtomicBoolean();
@@ -52,7 +55,7 @@ public final class Interrupts implements AutoCloseable {
         }
     }
 
-    /** The one outside this one. Looks at both signals: a program started in the background ignores Ctrl-C, so that one has no handler. */
+    /** The one outside this one. Looks at all signals: a program started in the background ignores Ctrl-C, so that one has no handler. */
     private Optional<Interrupts> surrounding() {
         for (Object outer : former) {
             if (outer != null
@@ -69,7 +72,8 @@ public final class Interrupts implements AutoCloseable {
         @Override
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) {
             if (method.getName().equals("handle")) {
-                if (interrupts.asked()) {
+                boolean hangup = arguments != null && HANGUP.equals(String.valueOf(arguments[0]));
+                if (interrupts.asked() && !hangup) {
                     Runtime.getRuntime().halt(ExitCode.HARNESS.number());
                 }
                 interrupts.ask();

@@ -138,7 +138,7 @@ public final class Recorder implements AutoCloseable {
                 }
                 batch = nextBatch();
             }
-        } catch (IOException | InterruptedException e) {
+        } catch (IOException | InterruptedException | OutOfMemoryError e) {
             synchronized (lock) {
                 problem = "the history could not be written: " + e.getMessage()
                         + "; it is in memory only from operation " + written + " on";

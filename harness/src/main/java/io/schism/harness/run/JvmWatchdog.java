@@ -1,0 +1,99 @@
+package io.schism.harness.run;
+
+import io.schism.nemesis.DaemonThread;
+import io.schism.nemesis.Polling;
+import java.lang.Thread.UncaughtExceptionHandler;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops a run whose own JVM is in trouble: the heap is nearly full, or a thread has died of an {@link Error}. The run can
+ * then still heal its faults, remove its nodes and check what it has recorded. Thread-safe.
+ */
+final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int RESERVE_BYTES = 2 << 20;
+
+    private final Runnable stop;
+    private final @Nullable UncaughtExceptionHandler previous = Thread.getDefaultUncaughtExceptionHandler();
+    /** Released at the first sign of trouble, so that there is memory for the teardown. */
+    private final AtomicReference<byte @Nullable []> reserve = new AtomicReference<>(new byte[RESERVE_BYTES]);
+
+    private final AtomicReference<@Nullable Death> death = new AtomicReference<>();
+    private volatile boolean heapNearlyFull;
+    private volatile boolean closed;
+
+    private record Death(String thread, Throwable error) {}
+
+    private JvmWatchdog(Runnable stop) {
+        this.stop = stop;
+    }
+
+    /**
+     * Watches until it is closed.
+     *
+     * @param nearlyFull whether the workload must stop for lack of memory; polled
+     * @param stop ends the current phase of the run; called from any thread
+     */
+    static JvmWatchdog start(BooleanSupplier nearlyFull, Runnable stop) {
+        JvmWatchdog watchdog = new JvmWatchdog(stop);
+        Thread.setDefaultUncaughtExceptionHandler(watchdog);
+        DaemonThread.start("schism-heap", () -> watchdog.poll(nearlyFull));
+        return watchdog;
+    }
+
+    private void poll(BooleanSupplier nearlyFull) {
+        while (Polling.sleep(POLL_INTERVAL) && !closed) {
+            if (nearlyFull.getAsBoolean()) {
+                heapNearlyFull = true;
+                stop.run();
+                return;
+            }
+        }
+    }
+
+    @Override
+    public void uncaughtException(Thread thread, Throwable thrown) {
+        if (!closed && thrown instanceof Error) {
+            reserve.set(null);
+            death.compareAndSet(null, new Death(thread.getName(), thrown));
+            stop.run();
+        }
+        if (previous != null) {
+            previous.uncaughtException(thread, thrown);
+        } else {
+            thrown.printStackTrace(); // as the JVM does without a handler
+        }
+    }
+
+    /** Returns whether a thread has died. It may have been a proxy, so the cluster must not be tested any further. */
+    boolean threadDied() {
+        return death.get() != null;
+    }
+
+    /** Returns why the run was stopped, or empty if it was not. */
+    Optional<String> problem() {
+        Death first = death.get();
+        if (first != null) {
+            return Optional.of("the run was stopped early because thread " + first.thread() + " of the harness died: "
+                    + Heap.exhaustion(first.error()).orElseGet(first.error()::toString));
+        }
+        return heapNearlyFull
+                ? Optional.of("the run was stopped early because " + Heap.describe("is nearly full")
+                        + ", or use shorter runs with --repeat")
+                : Optional.empty();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        reserve.set(null);
+        // A concurrent run may have installed its handler on top. This one then stays in the chain and only delegates.
+        if (equals(Thread.getDefaultUncaughtExceptionHandler())) {
+            Thread.setDefaultUncaughtExceptionHandler(previous);
+        }
+    }
+}
