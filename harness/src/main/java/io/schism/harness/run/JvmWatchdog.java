@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.harness.environment.InternalFailure;
 import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Polling;
 import java.lang.Thread.UncaughtExceptionHandler;
@@ -26,7 +27,7 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
     private volatile boolean heapNearlyFull;
     private volatile boolean closed;
 
-    private record Death(String thread, Throwable error) {}
+    private record Death(String thread, Throwable error, long nanoTime) {}
 
     private JvmWatchdog(Runnable stop) {
         this.stop = stop;
@@ -59,7 +60,7 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
     public void uncaughtException(Thread thread, Throwable thrown) {
         if (!closed && thrown instanceof Error) {
             reserve.set(null);
-            death.compareAndSet(null, new Death(thread.getName(), thrown));
+            death.compareAndSet(null, new Death(thread.getName(), thrown, System.nanoTime()));
             stop.run();
         }
         if (previous != null) {
@@ -74,13 +75,17 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
         return death.get() != null;
     }
 
-    /** Returns why the run was stopped, or empty if it was not. */
-    Optional<String> problem() {
-        Death first = death.get();
-        if (first != null) {
-            return Optional.of("the run was stopped early because thread " + first.thread() + " of the harness died: "
-                    + Heap.exhaustion(first.error()).orElseGet(first.error()::toString));
-        }
+    /** Returns the death of the first thread that died, if any. */
+    Optional<InternalFailure> failure() {
+        return Optional.ofNullable(death.get())
+                .map(first -> new InternalFailure(
+                        "thread " + first.thread() + " of the harness died: "
+                                + Heap.exhaustion(first.error()).orElseGet(first.error()::toString),
+                        first.nanoTime()));
+    }
+
+    /** Returns a message with a hint if the run was stopped because the heap was nearly full. */
+    Optional<String> memoryShortage() {
         return heapNearlyFull
                 ? Optional.of("the run was stopped early because " + Heap.describe("is nearly full")
                         + ", or use shorter runs with --repeat")

@@ -5,6 +5,7 @@ import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.InternalFailure;
 import io.schism.harness.run.RunProgress.Phase;
 import io.schism.harness.run.engine.Engine;
 import io.schism.harness.run.engine.EngineOptions;
@@ -25,6 +26,7 @@ import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -92,11 +94,13 @@ public final class TestRun {
                         () -> progress.phase() == Phase.RUNNING && Heap.nearlyFull(), this::stopEngine);
                 try (watchdog) {
                     drive(environment, controls, faults, log, verdict, watchdog);
+                } finally {
+                    watchdog.memoryShortage().ifPresent(verdict::harnessFailed);
+                    recordInternalFailure(watchdog.failure(), log, verdict);
                 }
-                watchdog.problem().ifPresent(verdict::harnessFailed);
             } finally {
                 environment.lost().ifPresent(verdict::lost);
-                recordInternalFailure(environment, log, verdict);
+                recordInternalFailure(environment.internalFailure(), log, verdict);
                 tearDown(environment, log);
             }
         } catch (RuntimeException failed) {
@@ -236,9 +240,10 @@ public final class TestRun {
         }
     }
 
-    private static void recordInternalFailure(Environment environment, @Nullable RunLog log, RunVerdict verdict) {
+    private static void recordInternalFailure(
+            Optional<InternalFailure> occurred, @Nullable RunLog log, RunVerdict verdict) {
         if (log != null) {
-            environment.internalFailure().ifPresent(failure -> {
+            occurred.ifPresent(failure -> {
                 log.internalFailure(failure);
                 verdict.internalFailure(failure);
             });

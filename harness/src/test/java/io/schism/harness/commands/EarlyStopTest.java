@@ -91,7 +91,7 @@ class EarlyStopTest {
         // A build under nohup ignores SIGHUP, and its children would inherit that.
         List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP"));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of("-Xms192m", "-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Saboteur.class.getName(), trouble));
         command.addAll(List.of("test --system solo --nodes 1 --faults none --rate 20 --time-limit 10m".split(" ")));
         command.addAll(List.of("--runs", directory.resolve("runs").toString()));

@@ -34,7 +34,13 @@ class OwnSystemTest {
     static void compile() throws IOException {
         try (Stream<Path> sources = Stream.concat(Files.list(EXAMPLE), Files.list(FAULT))) {
             List<String> arguments = Stream.concat(
-                            Stream.of("-d", classes.toString(), "-cp", System.getProperty("java.class.path")),
+                            Stream.of(
+                                    "--release",
+                                    "17",
+                                    "-d",
+                                    classes.toString(),
+                                    "-cp",
+                                    System.getProperty("java.class.path")),
                             sources.map(Path::toString).filter(name -> name.endsWith(".java")))
                     .toList();
             assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)))
