@@ -9,28 +9,38 @@ import io.schism.checkers.availability.Served.Moments;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long nothing succeeded around every fault. It informs and does not judge: {@code valid}, unless one kind of operation never
  * succeeded or no times were recorded.
  *
- * <p>Of each fault: its <em>downtime</em> is the longest time without a success that reaches into it, so it may begin before and end after;
- * its <em>recovery</em> is the time from its healing to the next success; {@code before} and {@code after} are the nearest stretches
- * without any fault. All also by node (the node that the process is pinned to) and by kind of operation, since a node may go on answering
- * reads while every write hangs. Pauses of a second or more in which nobody asked for anything are not counted. Times are in
- * milliseconds. {@code longestGapWithMajorityMs} leaves out the time in which faults hit half of the nodes or more: then no system can serve.
- * {@code errorsWithoutFault} is the share of calls that no node served, among those that no fault touched; two seconds after
- * each fault are left out too, and there is no share of fewer than 100 calls. Two passes and a little per fault; ignores the budget.
+ * <p>Reads and writes are measured separately, under the keys {@code read} and {@code write}; see
+ * {@link Unavailability}. A number outside these keys is the worse of the two. Bookkeeping such as watch polls is
+ * ignored. Times are in milliseconds.
+ *
+ * <ul>
+ *   <li>{@code longestGapMs} is the longest unavailability of the run.
+ *   <li>{@code longestGapWithMajorityMs} excludes the time in which faults take out half of the nodes or more.
+ *   <li>{@code longestGapWithoutFaultMs} excludes the time in which any fault is active.
+ *   <li>A fault's {@code downtimeMs} is the longest unavailability that overlaps it, through recovery; its
+ *       {@code recoveryMs} runs from healing to the next response. {@code before} and {@code after} describe the
+ *       nearest fault-free intervals.
+ *   <li>{@code errorsWithoutFault} is the fraction of operations that no node served, among those that overlap neither
+ *       a fault nor the two seconds after it. It is null for fewer than 100 operations.
+ * </ul>
  */
 public final class Availability implements Checker {
     private static final String NAME = "availability";
@@ -38,6 +48,9 @@ public final class Availability implements Checker {
     private static final long SETTLING = 2_000_000_000;
     /** A share of fewer calls says little: a single error would be more than one in a hundred. */
     private static final int ENOUGH_CALLS = 100;
+
+    /** Fault families that degrade a node but leave it in the quorum. */
+    private static final Set<String> DEGRADING = Set.of("clock", "packet", "slow", "reset");
 
     private final List<String> nodes;
     private final int concurrency;
@@ -87,26 +100,18 @@ public final class Availability implements Checker {
 
         List<Map<String, @Nullable Object>> described = new ArrayList<>();
         Map<String, List<Outage>> byFamily = new TreeMap<>();
-        List<Outage> worst = new ArrayList<>();
+        List<Unavailability> kinds = Stream.of(OperationKind.READ, OperationKind.WRITE)
+                .flatMap(kind -> Unavailability.of(kind, history, served).stream())
+                .toList();
         for (FaultPeriod fault : faults) {
-            Outage outage = Outage.of(fault, served);
+            Outage outage = Outage.of(fault, kinds);
             byFamily.computeIfAbsent(fault.family(), family -> new ArrayList<>())
                     .add(outage);
-            described.add(describe(outage, served, calm));
-            if (!worst.isEmpty() && outage.downtime() > worst.get(0).downtime()) {
-                worst.clear();
-            }
-            if (worst.isEmpty() || outage.downtime() == worst.get(0).downtime()) {
-                worst.add(outage);
-            }
+            described.add(describe(outage, kinds, served, calm));
         }
-        long calmGap = served.longestGap(calm);
-        Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("longestGapMs", millis(served.ok().longestGapInside(served.run(), served.idle())));
-        details.put(
-                "longestGapWithMajorityMs",
-                millis(served.longestGap(served.run().without(noMajority(faults)))));
-        details.put("longestGapWithoutFaultMs", millis(calmGap));
+        List<Interval> withMajority = served.run().without(noMajority(faults));
+        Map<String, @Nullable Object> details = gaps(kinds, served.run(), withMajority, calm);
+        kinds.forEach(kind -> details.put(kind.kind().id(), gaps(List.of(kind), served.run(), withMajority, calm)));
         details.put("errorsWithoutFault", errorsWithoutFault(history, faults));
         details.put("byFamily", families(byFamily));
         details.put("faults", described);
@@ -115,9 +120,22 @@ public final class Availability implements Checker {
                 .map(Map.Entry::getKey)
                 .toList();
         return never.isEmpty()
-                ? CheckResult.of(NAME, Verdict.VALID, reason(worst, calmGap), details)
+                ? CheckResult.of(NAME, Verdict.VALID, reason(kinds, faults, calm), details)
                 : CheckResult.of(
                         NAME, Verdict.UNKNOWN, "no " + String.join(", no ", never) + " succeeded at all", details);
+    }
+
+    private static Map<String, @Nullable Object> gaps(
+            List<Unavailability> kinds, Interval run, List<Interval> withMajority, List<Interval> calm) {
+        Map<String, @Nullable Object> gaps = new LinkedHashMap<>();
+        gaps.put("longestGapMs", millis(longest(kinds, List.of(run))));
+        gaps.put("longestGapWithMajorityMs", millis(longest(kinds, withMajority)));
+        gaps.put("longestGapWithoutFaultMs", millis(longest(kinds, calm)));
+        return gaps;
+    }
+
+    private static long longest(List<Unavailability> kinds, List<Interval> intervals) {
+        return kinds.stream().mapToLong(kind -> kind.longest(intervals)).max().orElse(Outage.NEVER);
     }
 
     /** When faults in force together hit so many nodes that they left no majority alone. */
@@ -132,6 +150,7 @@ public final class Availability implements Checker {
             Interval time = new Interval(changes[i - 1], changes[i]);
             long hit = faults.stream()
                     .filter(fault -> fault.from() <= time.from() && fault.to() >= time.to())
+                    .filter(fault -> !DEGRADING.contains(fault.family()))
                     .flatMap(fault -> fault.targets().stream())
                     .distinct()
                     .count();
@@ -152,7 +171,9 @@ public final class Availability implements Checker {
         long unserved = 0;
         for (int i = 0; i < history.size(); i++) {
             Operation invocation = history.get(i);
-            if (!invocation.ofClient() || invocation.type() != Operation.Type.INVOKE) {
+            if (!invocation.ofClient()
+                    || invocation.type() != Operation.Type.INVOKE
+                    || OperationKind.of(invocation) == OperationKind.BOOKKEEPING) {
                 continue;
             }
             int pair = history.pairOf(i);
@@ -166,16 +187,27 @@ public final class Availability implements Checker {
         return calls < ENOUGH_CALLS ? null : (Double) ((double) unserved / calls);
     }
 
-    /** Names all faults into which the longest time reaches: it may begin before them and end after, and which of them caused it is not known. */
-    private static String reason(List<Outage> worst, long calmGap) {
-        String calm = words(calmGap) + " without any fault";
-        String names =
-                worst.stream().map(outage -> outage.fault().name()).distinct().collect(Collectors.joining(" and "));
-        return "longest time without a success: "
-                + (worst.isEmpty() ? calm : words(worst.get(0).downtime()) + " around " + names + ", " + calm);
+    private static String reason(List<Unavailability> kinds, List<FaultPeriod> faults, List<Interval> calm) {
+        return kinds.isEmpty()
+                ? "no read or write needed a quorum"
+                : kinds.stream().map(kind -> reason(kind, faults, calm)).collect(Collectors.joining("; "));
     }
 
-    private Map<String, @Nullable Object> describe(Outage outage, Served served, List<Interval> calm) {
+    /** Names every fault that overlaps the longest unavailability, since it is not known which of them caused it. */
+    private static String reason(Unavailability kind, List<FaultPeriod> faults, List<Interval> calm) {
+        long worst = faults.stream().mapToLong(kind::around).max().orElse(0);
+        String names = faults.stream()
+                .filter(fault -> kind.around(fault) == worst)
+                .map(FaultPeriod::name)
+                .distinct()
+                .collect(Collectors.joining(" and "));
+        return "longest " + kind.kind().id() + " unavailability: "
+                + (faults.isEmpty() ? "" : words(worst) + " around " + names + ", ")
+                + words(kind.longest(calm)) + " without any fault";
+    }
+
+    private Map<String, @Nullable Object> describe(
+            Outage outage, List<Unavailability> kinds, Served served, List<Interval> calm) {
         FaultPeriod fault = outage.fault();
         Interval time = Interval.of(fault);
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -188,6 +220,7 @@ public final class Availability implements Checker {
         details.put("healed", fault.healed());
         details.put("downtimeMs", millis(outage.downtime()));
         details.put("recoveryMs", millis(outage.recovery()));
+        kinds.forEach(kind -> details.put(kind.kind().id() + "DowntimeMs", millis(kind.around(fault))));
         Interval before = null;
         Interval after = null;
         for (Interval stretch : calm) {
@@ -198,9 +231,9 @@ public final class Availability implements Checker {
                 after = stretch;
             }
         }
-        details.put("before", window(before, served));
-        details.put("during", window(time, served));
-        details.put("after", window(after, served));
+        details.put("before", window(before, kinds, served));
+        details.put("during", window(time, kinds, served));
+        details.put("after", window(after, kinds, served));
         details.put("byF", parts(served.byF(), fault, served));
         if (!nodes.isEmpty()) {
             details.put("byNode", parts(served.byNode(), fault, served));
@@ -221,7 +254,8 @@ public final class Availability implements Checker {
         return details;
     }
 
-    private static @Nullable Map<String, @Nullable Object> window(@Nullable Interval time, Served served) {
+    private static @Nullable Map<String, @Nullable Object> window(
+            @Nullable Interval time, List<Unavailability> kinds, Served served) {
         if (time == null) {
             return null;
         }
@@ -229,7 +263,7 @@ public final class Availability implements Checker {
         long completed = served.completed().count(time);
         Map<String, @Nullable Object> window = new LinkedHashMap<>();
         window.put("lengthMs", millis(time.length()));
-        window.put("longestGapMs", millis(served.ok().longestGapInside(time, served.idle())));
+        window.put("longestGapMs", millis(longest(kinds, List.of(time))));
         window.put("ok", ok);
         window.put("okFraction", completed == 0 ? null : Math.round(1_000.0 * ok / completed) / 1_000.0);
         return window;

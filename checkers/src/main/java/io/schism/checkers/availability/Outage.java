@@ -3,6 +3,7 @@ package io.schism.checkers.availability;
 import io.schism.checkers.availability.Served.Interval;
 import io.schism.checkers.availability.Served.Moments;
 import io.schism.checkers.history.FaultPeriod;
+import java.util.List;
 
 /**
  * What a fault cost.
@@ -13,9 +14,14 @@ import io.schism.checkers.history.FaultPeriod;
 record Outage(FaultPeriod fault, long downtime, long recovery) {
     static final long NEVER = -1;
 
-    /** For the whole system. */
-    static Outage of(FaultPeriod fault, Served served) {
-        return of(fault, served.ok(), served);
+    /** Returns the worse of reads and writes. */
+    static Outage of(FaultPeriod fault, List<Unavailability> kinds) {
+        long downtime =
+                kinds.stream().mapToLong(kind -> kind.around(fault)).max().orElse(0);
+        boolean recovered = kinds.stream().allMatch(kind -> kind.recovery(fault) != NEVER);
+        long recovery =
+                kinds.stream().mapToLong(kind -> kind.recovery(fault)).max().orElse(NEVER);
+        return new Outage(fault, downtime, recovered ? recovery : NEVER);
     }
 
     /** For the part of it that these successes belong to. */

@@ -3,6 +3,7 @@ package io.schism.checkers.availability;
 import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -13,7 +14,7 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When operations succeeded and when they completed, read from a history in one pass.
+ * When operations succeeded and when they completed, read from a history in one pass. Ignores bookkeeping.
  *
  * @param run from the first to the last operation of a client
  * @param idle stretches in which no operation was open, such as between the main part and the final reads: nobody was refused there
@@ -30,7 +31,7 @@ record Served(
         Map<String, Moments> byNode,
         Map<String, Moments> byF) {
     /** Shorter pauses come from the rate; they must count, or a system that refuses at once would never seem down. In nanoseconds. */
-    private static final long IDLE = 1_000_000_000;
+    static final long IDLE = 1_000_000_000;
 
     /** Reads the history; the function tells the node of a process, or null. */
     static Served read(History history, IntFunction<@Nullable String> nodes) {
@@ -42,8 +43,9 @@ record Served(
         long first = -1;
         long last = -1;
         int open = 0;
-        for (Operation operation : history.operations()) {
-            if (!operation.ofClient()) {
+        for (int i = 0; i < history.size(); i++) {
+            Operation operation = history.get(i);
+            if (!operation.ofClient() || OperationKind.of(invocation(history, i)) == OperationKind.BOOKKEEPING) {
                 continue;
             }
             first = first < 0 ? operation.time() : first;
@@ -70,12 +72,11 @@ record Served(
         return new Served(new Interval(Math.max(0, first), Math.max(0, last)), idle, ok, completed, byNode, byF);
     }
 
-    /** The longest time without a success inside one of these stretches. */
-    long longestGap(List<Interval> stretches) {
-        return stretches.stream()
-                .mapToLong(stretch -> ok.longestGapInside(stretch, idle))
-                .max()
-                .orElse(0);
+    /** Returns the invocation that belongs to the event at this position. */
+    static Operation invocation(History history, int position) {
+        Operation event = history.get(position);
+        int pair = history.pairOf(position);
+        return event.type() == Operation.Type.INVOKE || pair == History.NONE ? event : history.get(pair);
     }
 
     /** A stretch of time, in nanoseconds since the start of the run. */
@@ -177,7 +178,7 @@ record Served(
             return low;
         }
 
-        private static long busy(Interval gap, List<Interval> idle) {
+        static long busy(Interval gap, List<Interval> idle) {
             long length = gap.length();
             for (Interval each : idle) {
                 length -= gap.overlap(each);

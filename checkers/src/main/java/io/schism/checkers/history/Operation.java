@@ -59,6 +59,10 @@ public record Operation(
             "error 13",
             "error 14");
 
+    /** Error kinds that faults do not normally cause. Maelstrom's are not supported, malformed request and crash. */
+    private static final Set<String> UNEXPECTED =
+            Set.of("other", "invalid-request", "refused", "error 10", "error 12", "error 13");
+
     public Operation {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(f, "f");
@@ -105,6 +109,18 @@ public record Operation(
     /** Of a completion: whether no node was asked, so that it says nothing of whether nodes serve. */
     public boolean unasked() {
         return type == Type.FAIL && String.valueOf(error).startsWith(UNASKED + ":");
+    }
+
+    /**
+     * Returns whether this completion has an error that is neither a failed precondition nor a usual effect of faults,
+     * such as a timeout or a lost connection.
+     */
+    public boolean unexpected() {
+        if (error == null) {
+            return false;
+        }
+        String kind = String.valueOf(error).split(":", 2)[0].toLowerCase(Locale.ROOT);
+        return UNEXPECTED.contains(kind) || (type == Type.INFO && !UNSERVED.contains(kind));
     }
 
     /** The same at another index. */

@@ -6,6 +6,7 @@ import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,7 +15,8 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts every kind of operation by its outcome, with latency quantiles of what was {@code ok}.
+ * Counts every kind of operation by its outcome, with latency quantiles of what was {@code ok}. The totals and
+ * the throughput exclude {@linkplain OperationKind#BOOKKEEPING bookkeeping}. Also lists the {@link UnexpectedErrors}.
  *
  * <p>A kind of which nothing was ever {@code ok} was not tested, and neither was a system that was never asked anything: both are
  * {@code unknown}, so that a run against a dead cluster does not pass. One pass; ignores the budget.
@@ -44,7 +46,8 @@ public final class Statistics implements Checker {
                 continue;
             }
             invoked++;
-            Counts counts = byF.computeIfAbsent(operation.f(), f -> new Counts());
+            boolean bookkeeping = OperationKind.of(operation) == OperationKind.BOOKKEEPING;
+            Counts counts = byF.computeIfAbsent(operation.f(), f -> new Counts(bookkeeping));
             int completion = history.pairOf(position);
             if (completion == History.NONE) {
                 counts.neverCompleted();
@@ -56,20 +59,23 @@ public final class Statistics implements Checker {
             return CheckResult.unknown(NAME, "no operation was invoked, so nothing was tested");
         }
         double seconds = Math.max(0, end - begin) / 1e9;
-        return result(byF, invoked, seconds);
+        return result(byF, invoked, seconds, UnexpectedErrors.in(history));
     }
 
-    private static CheckResult result(Map<String, Counts> byF, long invoked, double seconds) {
-        Counts all = new Counts();
-        byF.values().forEach(all::add);
+    private static CheckResult result(Map<String, Counts> byF, long invoked, double seconds, UnexpectedErrors errors) {
+        Counts all = new Counts(false);
+        byF.values().stream().filter(counts -> !counts.bookkeeping).forEach(all::add);
+        long operations = all.ok() + all.fail() + all.unknown();
         Map<String, @Nullable Object> kinds = new LinkedHashMap<>();
         byF.forEach((f, counts) -> kinds.put(f, counts.details()));
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("operations", invoked);
+        details.put("operations", operations);
+        details.put("bookkeeping", invoked - operations);
         details.put("seconds", seconds);
         details.put("okPerSecond", seconds > 0 ? Math.round(all.ok() / seconds * 10) / 10.0 : null);
         details.put("all", all.details());
         details.put("byF", kinds);
+        details.put("unexpectedErrors", errors.details());
         String untested = byF.entrySet().stream()
                 .filter(entry -> entry.getValue().ok() == 0)
                 .map(entry ->
@@ -79,18 +85,23 @@ public final class Statistics implements Checker {
         if (!untested.isEmpty()) {
             return CheckResult.of(NAME, Verdict.UNKNOWN, untested + ", so that was not tested", details);
         }
-        String counted =
-                invoked + " operations: " + all.ok() + " ok, " + all.fail() + " failed, " + all.unknown() + " unknown";
+        String counted = operations + " operations: " + all.ok() + " ok, " + all.fail() + " failed, " + all.unknown()
+                + " unknown";
         return CheckResult.of(NAME, Verdict.VALID, counted, details);
     }
 
     /** What became of the operations of one kind. Not thread-safe. */
     static final class Counts {
         private final Histogram latencies = new Histogram(3);
+        private final boolean bookkeeping;
         private long ok;
         private long fail;
         private long info;
         private long open;
+
+        Counts(boolean bookkeeping) {
+            this.bookkeeping = bookkeeping;
+        }
 
         /** An invocation without a completion. */
         void neverCompleted() {
@@ -101,7 +112,7 @@ public final class Statistics implements Checker {
             switch (completion.type()) {
                 case OK -> {
                     ok++;
-                    if (invocation.time() >= 0 && completion.time() >= invocation.time()) {
+                    if (!bookkeeping && invocation.time() >= 0 && completion.time() >= invocation.time()) {
                         latencies.recordValue(completion.time() - invocation.time());
                     }
                 }

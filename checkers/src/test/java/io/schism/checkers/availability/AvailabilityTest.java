@@ -39,7 +39,7 @@ class AvailabilityTest {
         assertThat(part(fault, "after").get("longestGapMs")).isEqualTo(10.0);
         assertThat(result.details().get("longestGapWithoutFaultMs")).isEqualTo(10.0);
         assertThat(result.reason())
-                .isEqualTo("longest time without a success: 710 ms around kill n1, 10 ms without any fault");
+                .isEqualTo("longest read unavailability: 710 ms around kill n1, 10 ms without any fault");
     }
 
     @Test
@@ -142,6 +142,56 @@ class AvailabilityTest {
         // Then
         assertThat(part(byF, "write").get("downtimeMs")).isEqualTo(1_010.0);
         assertThat(part(byF, "read").get("downtimeMs")).isEqualTo(10.0);
+    }
+
+    @Test
+    void neitherReadsNorWatchPollsHideAWriteOutage() {
+        reads(0, 0, 5_000, 10);
+        calls(2, "changes", Type.OK, 0, 5_000, 10);
+        calls(1, "write", Type.OK, 5, 1_000, 10);
+        calls(1, "write", Type.INFO, 1_005, 3_250, 10);
+        calls(1, "write", Type.OK, 3_255, 5_000, 10);
+        fault(1, "begun", 1_000);
+        fault(1, "healed", 2_000);
+
+        CheckResult result = check(Availability.ofNodes(List.of("n1", "n2", "n3"), 3));
+
+        assertThat(part(result.details(), "read").get("longestGapMs")).isEqualTo(10.0);
+        assertThat(part(result.details(), "write").get("longestGapMs")).isEqualTo(2_260.0);
+        assertThat(result.details()).containsEntry("longestGapWithMajorityMs", 2_260.0);
+        assertThat(faults(result).get(0).get("writeDowntimeMs")).isEqualTo(2_260.0);
+        assertThat(faults(result).get(0).get("recoveryMs")).isEqualTo(1_256.0);
+    }
+
+    @Test
+    void serializableReadsDoNotHideAReadOutage() {
+        reads(0, 0, 1_000, 10);
+        calls(0, "read", Type.FAIL, 1_010, 2_990, 10);
+        reads(0, 3_000, 3_100, 10);
+        calls(1, "read", Type.OK, 0, 3_100, 10);
+        operations.replaceAll(
+                event -> event.process() == 1 ? event.withKeyAndValue(null, Map.of("serializable", true)) : event);
+
+        assertThat(part(check(BOTH).details(), "read").get("longestGapMs")).isEqualTo(2_000.0);
+    }
+
+    @Test
+    void readsThatAreOnlyInvokedAtTheEndWereNotUnavailableBefore() {
+        calls(1, "add", Type.OK, 0, 5_000, 10);
+        reads(0, 5_010, 5_100, 10);
+
+        assertThat(part(check(BOTH).details(), "read").get("longestGapMs")).isEqualTo(10.0);
+    }
+
+    @Test
+    void failedPreconditionIsAResponse() {
+        calls(1, "acquire", Type.OK, 0, 0, 10);
+        for (long time = 10; time < 4_000; time += 10) {
+            add(1, "acquire", Type.INVOKE, time);
+            operations.add(new Operation(0, (time + 1) * 1_000_000, 1, Type.FAIL, "acquire", null, null, "held"));
+        }
+
+        assertThat(part(check(BOTH).details(), "write").get("longestGapMs")).isEqualTo(10.0);
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** What is said of outages is true when one goes through the run millisecond by millisecond. */
@@ -32,7 +33,7 @@ class ClaimsTest {
                     history(RandomGeneratorFactory.of("L64X128MixRandom").create(seed));
             Claims claims = new Claims()
                     .add(
-                            "longest time without a success: (?:([\\d,]+) ms around (.+), )?([\\d,]+) ms without any fault",
+                            "longest (read|write) unavailability: (?:([\\d,]+) ms around (.+), )?([\\d,]+) ms without any fault",
                             (facts, said) -> said(history, said))
                     .add(
                             "no operation succeeded at all",
@@ -42,7 +43,9 @@ class ClaimsTest {
                             (facts, said) -> successes(history, said.group(1)).isEmpty());
             String reason =
                     Availability.ofWhole().check(history, Budget.ofDefaults()).reason();
-            claims.demand(history, reason);
+            for (String sentence : reason.split("; ", -1)) {
+                claims.demand(history, sentence);
+            }
             worst.add(reason.replaceAll("[\\d,]+ ms", ""));
         }
         assertThat(worst).hasSizeGreaterThan(4);
@@ -50,20 +53,21 @@ class ClaimsTest {
 
     private static boolean said(History history, Matcher said) {
         List<FaultPeriod> faults = FaultPeriod.in(history);
-        long calm = longest(history, time -> faults.stream().anyMatch(fault -> in(fault, time)), gap -> true);
-        if (calm != number(said.group(3))) {
+        String f = said.group(1);
+        long calm = longest(history, f, time -> faults.stream().anyMatch(fault -> in(fault, time)), gap -> true);
+        if (calm != number(said.group(4))) {
             return false;
         }
-        if (said.group(1) == null) {
+        if (said.group(2) == null) {
             return faults.isEmpty();
         }
-        long worst =
-                longest(history, time -> false, gap -> faults.stream().anyMatch(fault -> touches(history, fault, gap)));
+        long worst = longest(
+                history, f, time -> false, gap -> faults.stream().anyMatch(fault -> touches(history, f, fault, gap)));
         String names = faults.stream()
-                .filter(fault -> longest(history, time -> false, gap -> touches(history, fault, gap)) == worst)
+                .filter(fault -> longest(history, f, time -> false, gap -> touches(history, f, fault, gap)) == worst)
                 .map(FaultPeriod::name)
                 .collect(Collectors.joining(" and "));
-        return worst == number(said.group(1)) && names.equals(said.group(2));
+        return worst == number(said.group(2)) && names.equals(said.group(3));
     }
 
     private static long number(String text) {
@@ -75,8 +79,8 @@ class ClaimsTest {
     }
 
     /** Whether the time without a success that ends at this millisecond reaches into the fault. */
-    private static boolean touches(History history, FaultPeriod fault, long end) {
-        Set<Long> successes = successes(history, "");
+    private static boolean touches(History history, String f, FaultPeriod fault, long end) {
+        Set<Long> successes = successes(history, f);
         for (long time = end; time > 0; time--) {
             if (in(fault, time) || fault.from() == time * MILLI) {
                 return true;
@@ -89,9 +93,10 @@ class ClaimsTest {
     }
 
     /** Counts the milliseconds between two successes; those that do not count end a stretch, and idle ones are left out. */
-    private static long longest(History history, LongPredicate disturbed, LongPredicate wanted) {
-        Set<Long> successes = successes(history, "");
+    private static long longest(History history, String f, LongPredicate disturbed, LongPredicate wanted) {
+        Set<Long> successes = successes(history, f);
         Set<Long> idle = idle(history);
+        idle.addAll(notInvoked(history, f));
         long first = clients(history).get(0).time() / MILLI;
         long last = clients(history).get(clients(history).size() - 1).time() / MILLI;
         long longest = 0;
@@ -116,6 +121,25 @@ class ClaimsTest {
                         operation.type() == Type.OK && operation.f().startsWith(f))
                 .map(operation -> operation.time() / MILLI)
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns the milliseconds of each second or more in which no {@code f} was open and the other kind succeeded. */
+    private static Set<Long> notInvoked(History history, String f) {
+        List<Operation> clients = clients(history);
+        List<Operation> own =
+                clients.stream().filter(event -> event.f().equals(f)).toList();
+        Set<Long> others = successes(history, f.equals("read") ? "write" : "read");
+        Set<Long> idle = new HashSet<>();
+        int open = 0;
+        for (int i = 0; i <= own.size(); i++) {
+            long from = (i == 0 ? clients.get(0) : own.get(i - 1)).time() / MILLI;
+            long to = (i == own.size() ? clients.get(clients.size() - 1) : own.get(i)).time() / MILLI;
+            if (open == 0 && to - from >= 1_000 && others.stream().anyMatch(time -> time > from && time <= to)) {
+                LongStream.rangeClosed(from + 1, to).forEach(idle::add);
+            }
+            open += i < own.size() && own.get(i).type() == Type.INVOKE ? 1 : -1;
+        }
+        return idle;
     }
 
     /** The milliseconds of each second and more in which no client waited for an answer. */

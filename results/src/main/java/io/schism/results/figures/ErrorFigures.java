@@ -1,5 +1,7 @@
 package io.schism.results.figures;
 
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.RunInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,9 +37,14 @@ public record ErrorFigures(String kind, RecordedCall.Ending ending, long total, 
                 .toList();
     }
 
-    /** Errors that differ in their numbers alone are of one kind. */
+    /** Groups errors that differ only in their numbers. An unexpected error keeps its text. */
     private static String kind(RecordedCall call) {
-        return call.completion() == null ? "never completed" : call.errorKind().replaceAll("\\d+", "…");
+        Operation completion = call.completion();
+        if (completion == null) {
+            return "never completed";
+        }
+        return UnexpectedErrors.withoutNumbers(
+                completion.unexpected() ? UnexpectedErrors.message(completion) : completion.errorKind());
     }
 
     private static ErrorFigures of(RecordedCall first, List<RecordedCall> same, RunInfo info) {

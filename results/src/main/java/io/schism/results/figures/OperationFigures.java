@@ -1,5 +1,6 @@
 package io.schism.results.figures;
 
+import io.schism.checkers.history.OperationKind;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -9,7 +10,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Outcomes and latencies of all calls of one kind. Latencies are in nanoseconds and cover only calls that ended {@code ok}; they are 0 when
- * there are none. Immutable.
+ * there are none, and for bookkeeping. Immutable.
  *
  * @param f what the calls do: {@code read}
  * @param ok how many took effect
@@ -23,24 +24,37 @@ import org.HdrHistogram.Histogram;
  */
 public record OperationFigures(
         String f, long ok, long refused, long unserved, long info, long p50, long p95, long p99, long max) {
-    private static final String ALL = "all";
+    private static final String ALL = "all reads and writes";
 
     private static final int DIGITS = 3;
 
-    /** One entry for each kind of call, in order of appearance, then one for all calls, unless there is only one kind. */
+    /**
+     * Returns one entry per operation name, in order of appearance. The last entry is the total of all reads and
+     * writes; it is not repeated if there is only one name.
+     */
     static List<OperationFigures> of(List<RecordedCall> calls) {
         Map<String, Count> counts = new LinkedHashMap<>();
         Count all = new Count();
         for (RecordedCall call : calls) {
             counts.computeIfAbsent(call.invocation().f(), f -> new Count()).add(call);
-            all.add(call);
+            if (call.kind() != OperationKind.BOOKKEEPING) {
+                all.add(call);
+            }
         }
         List<OperationFigures> figures = new ArrayList<>();
         counts.forEach((f, count) -> figures.add(count.figures(f)));
-        if (figures.size() != 1) {
-            figures.add(all.figures(ALL));
+        OperationFigures total = all.figures(ALL);
+        if (figures.size() != 1 || total.total() == 0) {
+            figures.add(total);
         }
         return figures;
+    }
+
+    /** Returns the total of one kind of operation, named by its id. */
+    static OperationFigures of(OperationKind kind, List<RecordedCall> calls) {
+        Count count = new Count();
+        calls.stream().filter(call -> call.kind() == kind).forEach(count::add);
+        return count.figures(kind.id());
     }
 
     /** How many calls. */
@@ -54,7 +68,9 @@ public record OperationFigures(
 
         void add(RecordedCall call) {
             endings.merge(call.ending(), 1L, Long::sum);
-            if (call.ending() == RecordedCall.Ending.OK && call.latency() >= 0) {
+            if (call.ending() == RecordedCall.Ending.OK
+                    && call.latency() >= 0
+                    && call.kind() != OperationKind.BOOKKEEPING) {
                 latencies.recordValue(call.latency());
             }
         }

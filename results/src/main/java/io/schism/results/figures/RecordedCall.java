@@ -2,6 +2,7 @@ package io.schism.results.figures;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,11 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         public String words() {
             return words;
         }
+    }
+
+    /** Returns whether it is a read, a write or bookkeeping. */
+    public OperationKind kind() {
+        return OperationKind.of(invocation);
     }
 
     /** How it ended. */

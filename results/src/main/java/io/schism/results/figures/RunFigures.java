@@ -2,15 +2,24 @@ package io.schism.results.figures;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import java.util.List;
 
 /**
  * What can be counted in a history. Immutable.
  *
- * @param operations one entry for each kind of call; the last one is for all calls
+ * @param operations one entry for each kind of call; the last one is for all reads and writes
+ * @param reads the total of all reads
+ * @param writes the total of all writes
+ * @param bookkeeping the number of watch polls and other operations that no total includes
  * @param span from the first invocation to the last event, in nanoseconds; 0 when nothing was timed
  */
-public record RunFigures(List<OperationFigures> operations, long span) {
+public record RunFigures(
+        List<OperationFigures> operations,
+        OperationFigures reads,
+        OperationFigures writes,
+        long bookkeeping,
+        long span) {
     public RunFigures {
         operations = List.copyOf(operations);
     }
@@ -25,15 +34,21 @@ public record RunFigures(List<OperationFigures> operations, long span) {
                 last = Math.max(last, operation.time());
             }
         }
-        return new RunFigures(OperationFigures.of(RecordedCall.of(history)), last < 0 ? 0 : last - first);
+        List<RecordedCall> calls = RecordedCall.of(history);
+        return new RunFigures(
+                OperationFigures.of(calls),
+                OperationFigures.of(OperationKind.READ, calls),
+                OperationFigures.of(OperationKind.WRITE, calls),
+                OperationFigures.of(OperationKind.BOOKKEEPING, calls).total(),
+                last < 0 ? 0 : last - first);
     }
 
-    /** The entry for all calls. */
+    /** Returns the total of all reads and writes. */
     public OperationFigures all() {
         return operations.get(operations.size() - 1);
     }
 
-    /** Calls that took effect, per second. */
+    /** Returns the throughput: ok reads and writes per second. */
     public double okPerSecond() {
         return span == 0 ? 0 : all().ok() * 1e9 / span;
     }

@@ -1,5 +1,6 @@
 package io.schism.results.figures;
 
+import io.schism.checkers.history.OperationKind;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -26,7 +27,10 @@ public final class Serving {
                         .subList(0, Math.min(info.concurrency(), info.nodes().size()))
                 : List.of();
         for (RecordedCall call : RecordedCall.of(run.history())) {
-            if (call.answered() && call.latency() >= 0 && call.completion() != null) {
+            if (call.answered()
+                    && call.kind() != OperationKind.BOOKKEEPING
+                    && call.latency() >= 0
+                    && call.completion() != null) {
                 answers.computeIfAbsent(info.nodeOf(call.invocation().process()), node -> new TreeSet<>())
                         .add(call.completion().time());
             }

@@ -32,7 +32,7 @@ final class Comparisons {
     enum Figure {
         RATE(NightRun.RATE, "throughput", "ok_per_second", 1),
         P99(NightRun.P99, "99th percentile of latency", "p99_seconds", 0.001),
-        OUTAGE(NightRun.OUTAGE, "longest time without a success", "longest_outage_seconds", 0.001);
+        OUTAGE(NightRun.OUTAGE, "longest unavailability", "longest_outage_seconds", 0.001);
 
         private final String key;
         private final String words;

@@ -81,7 +81,7 @@ public record NightRun(
     public static final String P50 = "p50Ms";
     /** The 99th percentile of latencies, in milliseconds. */
     public static final String P99 = "p99Ms";
-    /** The longest time without a success while faults left a majority of the nodes alone, in milliseconds. */
+    /** The longest unavailability of reads or writes while a majority of the nodes was up, in milliseconds. */
     public static final String OUTAGE = "outageMs";
     /** The share of calls that no node served although no fault touched them, from 0 to 1; missing when there were too few such calls. */
     public static final String ERRORS = "errorsWithoutFault";

@@ -1,6 +1,7 @@
 package io.schism.results.report;
 
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
@@ -30,7 +31,9 @@ final class ChartData {
 
     ChartData(List<RecordedCall> calls, RunInfo info) {
         this.info = info;
-        this.calls = calls.stream().filter(call -> call.latency() >= 0).toList();
+        this.calls = calls.stream()
+                .filter(call -> call.latency() >= 0 && call.kind() != OperationKind.BOOKKEEPING)
+                .toList();
         this.end = this.calls.stream().mapToLong(ChartData::completed).max().orElse(0);
         this.interval = interval(end, this.calls.size());
         this.slice = interval / SLICES;

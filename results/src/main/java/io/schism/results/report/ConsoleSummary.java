@@ -2,6 +2,8 @@ package io.schism.results.report;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.stats.UnexpectedErrors;
+import io.schism.nemesis.Coverage;
 import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -10,7 +12,12 @@ import io.schism.results.cluster.RunDiagram;
 import io.schism.results.figures.AvailabilityFigures;
 import io.schism.results.figures.OperationFigures;
 import io.schism.results.figures.RunFigures;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The summary of a run on the terminal: the verdict, its reason, in a few lines what happened, and what to do next. Everything else is in the
@@ -22,6 +29,7 @@ public final class ConsoleSummary {
 
     private static final int INDENT = 8;
     private static final int WIDTH = 80;
+    private static final int COVERAGE_ROWS = 6;
     private static final String BOLD = "\u001b[1m";
     private static final String RESET = "\u001b[0m";
 
@@ -101,27 +109,148 @@ public final class ConsoleSummary {
     }
 
     private void events(RunRecord run) {
-        RunFigures figures = RunFigures.of(run.history());
-        OperationFigures all = figures.all();
-        String load = all.total() == 0
-                ? "No operation was recorded."
-                : Amounts.count(all.total(), "operation") + " in " + Amounts.duration(figures.span()) + ": "
-                        + RunDescription.outcomes(all, figures.okPerSecond());
-        paragraph("load", load, "");
-        if (all.ok() > 0) {
-            paragraph("", AvailabilityFigures.of(run).sentence(), "");
-        }
+        load(run);
+        errors(UnexpectedErrors.in(run.history()));
         for (CheckResult checker : Headline.checkers(run.result())) {
             if (checker.details().get(IN_SHORT) instanceof String words) {
-                paragraph("figures", words, "");
+                paragraph("metrics", words, "");
             }
         }
-        paragraph("faults", RunDescription.faults(run.faults()), "");
+        line("faults", RunDescription.faultCounts(run.faults()), "");
+        list(RunDescription.faultFamilies(run.faults()));
         if (run.result() != null && run.result().verdict() == Verdict.VALID) {
-            Exposures.in(run.result()).ifPresent(tried -> paragraph("tried", tried, ""));
+            coverage(Exposures.counted(run.result()));
         }
         RunDescription.concerns(run).forEach(concern -> paragraph("note", concern, ""));
         text.append('\n');
+    }
+
+    private void load(RunRecord run) {
+        RunFigures figures = RunFigures.of(run.history());
+        long total = figures.all().total();
+        if (total + figures.bookkeeping() == 0) {
+            line("load", "No operation was recorded.", "");
+            return;
+        }
+        line(
+                "load",
+                Amounts.count(total, "operation") + " in " + Amounts.duration(figures.span())
+                        + RunDescription.bookkeeping(figures),
+                "");
+        list(RunDescription.outcomes(figures));
+        if (total == 0) {
+            return;
+        }
+        AvailabilityFigures availability = AvailabilityFigures.of(run);
+        List<Tables.Gaps> gaps = Tables.Gaps.of(availability);
+        if (run.result() != null && run.result().verdict() == Verdict.INVALID) {
+            unavailability("max unavailable", gaps, Tables.Gaps::longest); // leave the screen to the violation
+            return;
+        }
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("", "ok", "failed", "indeterminate", "p50", "p99", "max unavailable"));
+        if (figures.reads().total() > 0) {
+            rows.add(row("reads", figures.reads(), availability.longestRead()));
+        }
+        if (figures.writes().total() > 0) {
+            rows.add(row("writes", figures.writes(), availability.longestWrite()));
+        }
+        table(rows);
+        // This is what a campaign compares with its outage limit.
+        if (gaps.stream().anyMatch(kind -> !kind.longest().equals(kind.withMajority()))) {
+            unavailability("max unavailable with a majority up", gaps, Tables.Gaps::withMajority);
+        }
+    }
+
+    private void unavailability(String title, List<Tables.Gaps> gaps, Function<Tables.Gaps, String> duration) {
+        if (!gaps.isEmpty()) {
+            List<String> kinds = gaps.stream()
+                    .map(kind -> kind.kind() + " " + duration.apply(kind))
+                    .toList();
+            line("", title + ": " + String.join(", ", kinds), "");
+        }
+    }
+
+    private static List<String> row(String kind, OperationFigures figures, @Nullable Double unavailableMillis) {
+        return List.of(
+                kind,
+                Amounts.count(figures.ok()),
+                Amounts.count(figures.refused() + figures.unserved()),
+                Amounts.count(figures.info()),
+                figures.ok() == 0 ? "–" : Amounts.duration(figures.p50()),
+                figures.ok() == 0 ? "–" : Amounts.duration(figures.p99()),
+                Amounts.millis(unavailableMillis));
+    }
+
+    private void errors(UnexpectedErrors errors) {
+        if (errors.total() > 0) {
+            line("errors", Amounts.count(errors.total()) + " unexpected", "");
+            // Not wrapped, so that a message can be searched for.
+            errors.groups().forEach(error -> line("", RunDescription.error(error), ""));
+            long hidden = errors.total()
+                    - errors.groups().stream()
+                            .mapToLong(UnexpectedErrors.Group::count)
+                            .sum();
+            if (hidden > 0) {
+                line("", "and " + Amounts.count(hidden) + " more in history.jsonl", "");
+            }
+        }
+    }
+
+    private void coverage(Map<Coverage, @Nullable Long> counts) {
+        if (counts.isEmpty()) {
+            return;
+        }
+        List<Map.Entry<String, String>> rows = new ArrayList<>();
+        counts.forEach((item, count) -> {
+            if (count != null && count > 0) {
+                rows.add(Map.entry(Amounts.count(count), item.label(count)));
+            }
+        });
+        line("covered", rows.size() + " of " + counts.size() + " failure conditions", "");
+        List<Map.Entry<String, String>> shown = rows.subList(0, Math.min(COVERAGE_ROWS, rows.size()));
+        int width = shown.stream().mapToInt(row -> row.getKey().length()).max().orElse(0);
+        shown.forEach(row -> line("", padLeft(row.getKey(), width) + "  " + row.getValue(), ""));
+        if (shown.size() < rows.size()) {
+            line("", "and " + (rows.size() - shown.size()) + " more in the report", "");
+        }
+        Exposures.gaps(counts).forEach(gap -> paragraph("", gap, ""));
+    }
+
+    /** Prints rows with the first column aligned left and the others aligned right. */
+    private void table(List<List<String>> rows) {
+        for (List<String> row : rows) {
+            StringBuilder cells = new StringBuilder();
+            for (int i = 0; i < row.size(); i++) {
+                int column = i;
+                int width = rows.stream()
+                        .mapToInt(each -> each.get(column).length())
+                        .max()
+                        .orElse(0);
+                String cell = row.get(i);
+                cells.append(i == 0 ? cell + " ".repeat(width - cell.length()) : padLeft(cell, width + 2));
+            }
+            line("", cells, "");
+        }
+    }
+
+    private static String padLeft(String cell, int width) {
+        return " ".repeat(width - cell.length()) + cell;
+    }
+
+    /** Prints comma-separated items, breaking lines only between items. */
+    private void list(List<String> items) {
+        StringBuilder line = new StringBuilder();
+        for (String item : items) {
+            if (line.length() > 0 && INDENT + line.length() + ", ,".length() + item.length() > WIDTH) {
+                line("", line.append(','), "");
+                line.setLength(0);
+            }
+            line.append(line.length() == 0 ? "" : ", ").append(printable(item));
+        }
+        if (line.length() > 0) {
+            line("", line, "");
+        }
     }
 
     private void next(RunInfo info, String directory) {

@@ -31,9 +31,9 @@ public final class EvidencePage {
         Model model = new Model(
                 Headline.of(result),
                 name,
-                Amounts.count(all.total(), "operation") + ": " + Amounts.count(all.ok()) + " took effect, "
-                        + Amounts.count(all.refused() + all.unserved()) + " did not, " + Amounts.count(all.info())
-                        + " unknown",
+                Amounts.count(all.total(), "operation") + ": " + Amounts.count(all.ok()) + " ok, "
+                        + Amounts.count(all.refused() + all.unserved()) + " failed, " + Amounts.count(all.info())
+                        + " indeterminate" + RunDescription.bookkeeping(figures),
                 evidence,
                 CheckerSection.of(Headline.checkers(result)),
                 Tables.Figures.of(figures.operations()),

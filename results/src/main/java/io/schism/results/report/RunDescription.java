@@ -1,5 +1,6 @@
 package io.schism.results.report;
 
+import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
@@ -25,6 +26,9 @@ final class RunDescription {
         sentences.add(load(run.info(), figures));
         sentences.add(faults(run.faults()));
         outage(run, figures).ifPresent(sentences::add);
+        UnexpectedErrors.in(run.history())
+                .groups()
+                .forEach(error -> sentences.add("Unexpected error: " + error(error) + "."));
         Exposures.in(run.result()).ifPresent(tried -> sentences.add("Coverage: " + tried + "."));
         sentences.addAll(concerns(run));
         return sentences;
@@ -56,7 +60,7 @@ final class RunDescription {
                 ? ""
                 : " against " + Amounts.count(info.nodes().size(), "node") + " of " + info.system() + " ("
                         + info.environment() + ")";
-        if (all.total() == 0) {
+        if (all.total() + figures.bookkeeping() == 0) {
             return "No operation was recorded" + where + ", so there was nothing to check.";
         }
         String clients = info.concurrency() == 0
@@ -64,47 +68,70 @@ final class RunDescription {
                 : ", by " + Amounts.count(info.concurrency())
                         + (info.concurrency() == 1 ? " process" : " processes at a time");
         return Amounts.count(all.total(), "operation") + where + " in " + Amounts.duration(figures.span()) + clients
-                + ": " + outcomes(all, figures.okPerSecond()) + ".";
+                + ": " + String.join(", ", outcomes(figures)) + bookkeeping(figures) + ".";
     }
 
-    /** {@code 270 took effect (12/s), 24 were refused by the data, …}. */
-    static String outcomes(OperationFigures all, double okPerSecond) {
-        List<String> parts = new ArrayList<>();
-        parts.add(Amounts.count(all.ok()) + " took effect (" + Amounts.rate(okPerSecond) + ")");
+    /** Returns {@code 2,330 ok (76/s)}, {@code 1,100 failed (593 precondition, 507 unavailable)} and so on. */
+    static List<String> outcomes(RunFigures figures) {
+        OperationFigures all = figures.all();
+        List<String> causes = new ArrayList<>();
         if (all.refused() > 0) {
-            parts.add(Amounts.count(all.refused()) + (all.refused() == 1 ? " was" : " were") + " refused by the data");
+            causes.add(Amounts.count(all.refused()) + " precondition");
         }
         if (all.unserved() > 0) {
-            parts.add("no node served " + Amounts.count(all.unserved()));
+            causes.add(Amounts.count(all.unserved()) + " unavailable");
         }
-        if (all.info() > 0) {
-            parts.add("the outcome of " + Amounts.count(all.info()) + " is unknown");
-        }
-        return String.join(", ", parts);
+        return List.of(
+                Amounts.count(all.ok()) + " ok (" + Amounts.rate(figures.okPerSecond()) + ")",
+                Amounts.count(all.refused() + all.unserved()) + " failed"
+                        + (causes.isEmpty() ? "" : " (" + String.join(", ", causes) + ")"),
+                Amounts.count(all.info()) + " indeterminate");
     }
 
-    static String faults(List<FaultWindow> faults) {
-        List<FaultWindow> begun =
-                faults.stream().filter(fault -> fault.begun() != null).toList();
+    /** Returns a suffix that counts the operations excluded from the totals; empty if there are none. */
+    static String bookkeeping(RunFigures figures) {
+        return figures.bookkeeping() == 0
+                ? ""
+                : ", plus " + Amounts.count(figures.bookkeeping(), "bookkeeping operation");
+    }
+
+    /** Returns {@code 17 × channel closed (20.100 s to 20.300 s)}. */
+    static String error(UnexpectedErrors.Group error) {
+        String when = error.count() == 1
+                ? "at " + Amounts.moment(error.first())
+                : Amounts.moment(error.first()) + " to " + Amounts.moment(error.last());
+        return Amounts.count(error.count()) + " × " + error.message() + " (" + when + ")";
+    }
+
+    /** Returns {@code 3 injected, 3 verified, 2 healed}. */
+    static String faultCounts(List<FaultWindow> faults) {
+        List<FaultWindow> begun = begun(faults);
         if (begun.isEmpty()) {
-            return faults.isEmpty()
-                    ? "No fault was injected."
-                    : "None of " + Amounts.count(faults.size(), "planned fault") + " began.";
+            return "none injected" + (faults.isEmpty() ? "" : ", " + Amounts.count(faults.size()) + " planned");
         }
-        Map<String, Long> families = begun.stream()
-                .collect(Collectors.groupingBy(FaultWindow::fault, LinkedHashMap::new, Collectors.counting()));
-        String list = families.entrySet().stream()
-                .map(family -> family.getKey() + " × " + family.getValue())
-                .collect(Collectors.joining(", "));
-        long proven = begun.stream().filter(FaultWindow::proven).count();
-        long healed = begun.stream().filter(fault -> fault.healed() != null).count();
-        return Amounts.count(begun.size(), "fault") + (begun.size() == 1 ? " was" : " were") + " injected (" + list
-                + "): " + part(proven, begun.size()) + " proven by a measurement, " + part(healed, begun.size())
-                + " healed.";
+        return Amounts.count(begun.size()) + " injected, "
+                + Amounts.count(begun.stream().filter(FaultWindow::proven).count()) + " verified, "
+                + Amounts.count(
+                        begun.stream().filter(fault -> fault.healed() != null).count()) + " healed";
     }
 
-    private static String part(long some, int all) {
-        return some == all ? all == 1 ? "it was" : "all were" : Amounts.count(some) + (some == 1 ? " was" : " were");
+    /** Returns {@code partition × 2}, {@code kill × 1} and so on, in order of first injection. */
+    static List<String> faultFamilies(List<FaultWindow> faults) {
+        Map<String, Long> families = begun(faults).stream()
+                .collect(Collectors.groupingBy(FaultWindow::fault, LinkedHashMap::new, Collectors.counting()));
+        return families.entrySet().stream()
+                .map(family -> family.getKey() + " × " + family.getValue())
+                .toList();
+    }
+
+    private static List<FaultWindow> begun(List<FaultWindow> faults) {
+        return faults.stream().filter(fault -> fault.begun() != null).toList();
+    }
+
+    private static String faults(List<FaultWindow> faults) {
+        List<String> families = faultFamilies(faults);
+        return "Faults: " + faultCounts(faults) + (families.isEmpty() ? "" : " (" + String.join(", ", families) + ")")
+                + ".";
     }
 
     private static Optional<String> outage(RunRecord run, RunFigures figures) {

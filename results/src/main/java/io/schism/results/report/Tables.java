@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of the report's tables. Every member is text as the template prints it; a dash means unknown. */
@@ -134,7 +135,8 @@ final class Tables {
             String healed,
             String lasted,
             String injection,
-            String downtime,
+            String readDowntime,
+            String writeDowntime,
             String recovery,
             String serving,
             String chip,
@@ -155,7 +157,8 @@ final class Tables {
                     begun != null && healed == null ? "never" : moment(healed),
                     begun == null || healed == null ? NONE : Amounts.duration(healed - begun),
                     Amounts.millis(fault.injectionMillis()),
-                    cost.map(each -> Amounts.millis(each.downtime())).orElse(NONE),
+                    cost.map(each -> Amounts.millis(each.readDowntime())).orElse(NONE),
+                    cost.map(each -> Amounts.millis(each.writeDowntime())).orElse(NONE),
                     cost.map(each -> Amounts.millis(each.recovery())).orElse(NONE),
                     healed == null || fault.targets().isEmpty() || !serving.asked(fault)
                             ? NONE
@@ -172,6 +175,24 @@ final class Tables {
 
         private static String moment(@Nullable Long nanos) {
             return nanos == null ? NONE : Amounts.moment(nanos);
+        }
+    }
+
+    /** The longest unavailability of reads or of writes. */
+    record Gaps(String kind, String longest, String withMajority, String withoutFault) {
+        static List<Gaps> of(AvailabilityFigures availability) {
+            return Stream.concat(row("reads", availability.read()), row("writes", availability.write()))
+                    .toList();
+        }
+
+        private static Stream<Gaps> row(String kind, AvailabilityFigures.@Nullable Gaps gaps) {
+            return gaps == null
+                    ? Stream.empty()
+                    : Stream.of(new Gaps(
+                            kind,
+                            Amounts.millis(gaps.longest()),
+                            Amounts.millis(gaps.withMajority()),
+                            Amounts.millis(gaps.withoutFault())));
         }
     }
 

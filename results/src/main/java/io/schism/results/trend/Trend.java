@@ -74,8 +74,10 @@ public record Trend(List<Point> points) {
      * @param verdict its verdict, or null when it has none
      * @param okPerSecond operations that took effect, per second
      * @param p99Ms the 99th percentile of the latencies
-     * @param longestGapMs the longest time without a success
-     * @param downtimeMs the same for each family of faults
+     * @param longestGapMs the longest unavailability of reads or writes
+     * @param readUnavailabilityMs the same for reads only
+     * @param writeUnavailabilityMs the same for writes only
+     * @param downtimeMs the longest unavailability for each family of faults
      */
     public record Point(
             String id,
@@ -86,6 +88,8 @@ public record Trend(List<Point> points) {
             @Nullable Double okPerSecond,
             @Nullable Double p99Ms,
             @Nullable Double longestGapMs,
+            @Nullable Double readUnavailabilityMs,
+            @Nullable Double writeUnavailabilityMs,
             Map<String, @Nullable Double> downtimeMs) {
         private static Point of(RunSummary run) {
             RunInfo info = run.info();
@@ -106,6 +110,8 @@ public record Trend(List<Point> points) {
                     statistics.map(StatisticsFigures::okPerSecond).orElse(null),
                     statistics.map(StatisticsFigures::p99).orElse(null),
                     availability.map(AvailabilityFigures::longestGap).orElse(null),
+                    availability.map(AvailabilityFigures::longestRead).orElse(null),
+                    availability.map(AvailabilityFigures::longestWrite).orElse(null),
                     downtimes);
         }
     }

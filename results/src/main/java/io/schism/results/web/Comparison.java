@@ -80,12 +80,14 @@ final class Comparison {
         StatisticsFigures.in(result).ifPresent(figures -> {
             values.put("operations", new Value(Amounts.count(figures.operations()), (double) figures.operations()));
             Double rate = figures.okPerSecond();
-            values.put("took effect", new Value(rate == null ? "–" : Amounts.rate(rate), rate));
+            values.put("throughput", new Value(rate == null ? "–" : Amounts.rate(rate), rate));
             values.put("latency, p50", Value.millis(figures.p50()));
             values.put("latency, p99", Value.millis(figures.p99()));
         });
         AvailabilityFigures.in(result).ifPresent(figures -> {
-            values.put("longest time without a success", Value.millis(figures.longestGap()));
+            values.put("longest read unavailability", Value.millis(figures.longestRead()));
+            values.put("longest write unavailability", Value.millis(figures.longestWrite()));
+            values.put("longest unavailability", Value.millis(figures.longestGap()));
             values.put("the same, no fault in force", Value.millis(figures.longestCalmGap()));
             figures.families()
                     .forEach((name, family) ->

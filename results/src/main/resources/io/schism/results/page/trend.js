@@ -9,11 +9,12 @@
   function figures(runs) {
     const families = [...new Set(runs.flatMap(run => Object.keys(run.downtimeMs)))].sort();
     return [
-      { name: "Operations that took effect, a second", value: run => run.okPerSecond, text: v => v + "/s", zero: true },
+      { name: "Throughput (ok reads and writes)", value: run => run.okPerSecond, text: v => v + "/s", zero: true },
       { name: "Latency, p99", value: run => run.p99Ms, text: v => page.duration(v * 1e6) },
-      { name: "Longest time without a success", value: run => run.longestGapMs, text: v => page.duration(v * 1e6) },
+      { name: "Longest read unavailability", value: run => run.readUnavailabilityMs, text: v => page.duration(v * 1e6) },
+      { name: "Longest write unavailability", value: run => run.writeUnavailabilityMs, text: v => page.duration(v * 1e6) },
       ...families.map(family => ({
-        name: "Longest time without a success during " + family,
+        name: "Longest unavailability during " + family,
         value: run => run.downtimeMs[family], text: v => page.duration(v * 1e6),
       })),
     ].filter(figure => runs.filter(run => figure.value(run) != null).length > 1);

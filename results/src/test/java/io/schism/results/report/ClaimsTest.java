@@ -27,8 +27,8 @@ class ClaimsTest {
             Pattern.compile("The system broke a promise in (\\d+) of (\\d+) keys, first at (\\S+ s)\\.");
     private static final Pattern LOAD =
             Pattern.compile("([\\d,]+) operations against 5 nodes of raft \\(local\\) in .*:"
-                    + " ([\\d,]+) took effect \\(.*?\\)(?:, ([\\d,]+) (?:was|were) refused by the data)?(?:, no node served ([\\d,]+))?"
-                    + "(?:, the outcome of ([\\d,]+) is unknown)?\\.");
+                    + " ([\\d,]+) ok \\(.*?\\), [\\d,]+ failed(?: \\((?:([\\d,]+) precondition)?(?:, )?(?:([\\d,]+) unavailable)?\\))?"
+                    + ", ([\\d,]+) indeterminate\\.");
 
     @ParameterizedTest
     @ValueSource(ints = {300, 900, 1_500})

@@ -2,10 +2,15 @@ package io.schism.results.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.stats.Statistics;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
+import io.schism.results.store.Json;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -55,6 +60,37 @@ class ConsoleSummaryTest {
                 .contains("Fault 4 (partition n3 | rest) is not proven, so it counts as not happened")
                 .contains("Fault 5 (kill n1) had a problem: n1 did not come back in 10 s.")
                 .contains("n1 did not stop within 5 s");
+    }
+
+    @Test
+    void showsUnexpectedErrorsBoundedAndEscaped() {
+        List<String> errors = new ArrayList<>(List.of("timeout", "unavailable: connection reset"));
+        for (int i = 0; i < 3; i++) {
+            errors.add("other: database space exceeded on member " + i);
+        }
+        errors.add("other: <b>\u001b[2J" + "x".repeat(5_000));
+        "ghijk".chars().forEach(letter -> errors.add("IllegalStateException: " + (char) letter));
+        List<Operation> events = new ArrayList<>();
+        for (int i = 0; i < errors.size(); i++) {
+            long time = i * 1_000_000_000L;
+            events.add(new Operation(2L * i, time, i, Operation.Type.INVOKE, "write", null, 1L, null));
+            events.add(new Operation(2L * i + 1, time, i, Operation.Type.INFO, "write", null, 1L, errors.get(i)));
+        }
+        History history = History.of(events);
+        CheckResult result = new Statistics().check(history, Budget.ofDefaults());
+        RunRecord run = new RunRecord(SampleRuns.info(), history, List.of(), result, List.of(), List.of());
+
+        assertThat(ConsoleSummary.of(run, "r", false))
+                .contains(
+                        "errors  9 unexpected\n        3 × database space exceeded on member 0 (2.000 s to 4.000 s)\n")
+                .contains("and 2 more in history.jsonl")
+                .doesNotContain("\u001b", "x".repeat(200), "connection reset");
+        assertThat(Report.html(run, "r"))
+                .contains("<td>database space exceeded on member …</td>", "&lt;b&gt;")
+                .doesNotContain("<td>other</td>", "<b>\uFFFD", "x".repeat(200));
+        assertThat(Json.line(result.details()))
+                .contains("{\"message\":\"database space exceeded on member 0\",\"count\":3,")
+                .doesNotContain("x".repeat(200));
     }
 
     @Test

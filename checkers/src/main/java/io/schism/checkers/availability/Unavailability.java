@@ -1,0 +1,96 @@
+package io.schism.checkers.availability;
+
+import io.schism.checkers.availability.Served.Interval;
+import io.schism.checkers.availability.Served.Moments;
+import io.schism.checkers.history.FaultPeriod;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The periods in which no node served one kind of operation, each from one response to the next. Times are in
+ * nanoseconds.
+ *
+ * <p>A failed precondition is a response. A serializable read is ignored, because it needs no quorum.
+ *
+ * @param responses when operations of this kind were served
+ * @param run from the first to the last event of a read or write
+ * @param idle pauses of at least a second that do not count: either no read or write was open, or none of this kind
+ *     was open while the cluster served the other kind
+ */
+record Unavailability(OperationKind kind, Moments responses, Interval run, List<Interval> idle) {
+    /** Measures one kind of operation; empty if the history has no such operation. */
+    static Optional<Unavailability> of(OperationKind kind, History history, Served served) {
+        Moments responses = new Moments();
+        List<Interval> idle = new ArrayList<>(served.idle());
+        boolean invoked = false;
+        int open = 0;
+        long quietSince = served.run().from();
+        boolean otherKindServed = false;
+        for (int i = 0; i < history.size(); i++) {
+            Operation event = history.get(i);
+            Operation invocation = Served.invocation(history, i);
+            OperationKind its = event.ofClient() ? OperationKind.of(invocation) : OperationKind.BOOKKEEPING;
+            if (its == OperationKind.BOOKKEEPING || OperationKind.isLocalRead(invocation)) {
+                continue;
+            }
+            if (its != kind) {
+                otherKindServed |= isResponse(event);
+            } else if (event.type() == Operation.Type.INVOKE) {
+                if (open == 0 && otherKindServed && event.time() - quietSince >= Served.IDLE) {
+                    idle.add(new Interval(quietSince, event.time()));
+                }
+                invoked = true;
+                open++;
+            } else {
+                open--;
+                quietSince = event.time();
+                otherKindServed = false;
+                if (isResponse(event)) {
+                    responses.add(event.time());
+                }
+            }
+        }
+        Interval run = served.run();
+        if (open == 0 && otherKindServed && run.to() - quietSince >= Served.IDLE) {
+            idle.add(new Interval(quietSince, run.to()));
+        }
+        List<Interval> merged = run.without(run.without(idle));
+        return invoked ? Optional.of(new Unavailability(kind, responses, run, merged)) : Optional.empty();
+    }
+
+    private static boolean isResponse(Operation event) {
+        return event.type() == Operation.Type.OK
+                || (event.type() == Operation.Type.FAIL
+                        && event.error() != null
+                        && !event.unserved()
+                        && !event.unasked()
+                        && !event.unexpected());
+    }
+
+    /** Returns the longest unavailability within one of these intervals. */
+    long longest(List<Interval> intervals) {
+        return intervals.stream()
+                .mapToLong(interval -> responses.longestGapInside(interval, idle))
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the longest unavailability that overlaps a fault, including the recovery after it was healed. */
+    long around(FaultPeriod fault) {
+        return responses.longestGapTouching(Interval.of(fault), run, idle);
+    }
+
+    /** Returns the time from healing to the next response, or {@link Outage#NEVER}. */
+    long recovery(FaultPeriod fault) {
+        long next = responses.next(fault.to());
+        if (!fault.healed() || fault.to() > run.to()) {
+            return Outage.NEVER;
+        }
+        long waited = Moments.busy(new Interval(fault.to(), next < 0 ? run.to() : next), idle);
+        return next < 0 && waited > 0 ? Outage.NEVER : waited;
+    }
+}

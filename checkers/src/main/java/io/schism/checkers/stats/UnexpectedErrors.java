@@ -1,0 +1,101 @@
+package io.schism.checkers.stats;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * The {@linkplain Operation#unexpected() unexpected errors} of a history, grouped by message. Immutable.
+ *
+ * @param total how many operations completed with an unexpected error
+ * @param groups the five most frequent messages, most frequent first
+ */
+public record UnexpectedErrors(long total, List<Group> groups) {
+    private static final int MAX_GROUPS = 5;
+    private static final int MAX_TRACKED = 10_000;
+    private static final int MAX_LENGTH = 200;
+    /** Decimal and hexadecimal numbers: revisions, ports, lease and member ids. */
+    private static final Pattern NUMBER = Pattern.compile("[0-9a-f]*[0-9][0-9a-f]*");
+
+    public UnexpectedErrors {
+        groups = List.copyOf(groups);
+    }
+
+    /**
+     * Errors whose messages differ only in their numbers.
+     *
+     * @param message the first of them, as returned by {@link #message(Operation)}
+     * @param first when the first occurred, in nanoseconds
+     * @param last when the last occurred, in nanoseconds
+     */
+    public record Group(String message, long count, long first, long last) {}
+
+    /** Collects the errors in one pass. */
+    public static UnexpectedErrors in(History history) {
+        Map<String, Group> groups = new HashMap<>();
+        long total = 0;
+        for (Operation operation : history.operations()) {
+            if (!operation.ofClient() || !operation.unexpected()) {
+                continue;
+            }
+            total++;
+            String message = message(operation);
+            String key = withoutNumbers(message);
+            if (groups.size() < MAX_TRACKED || groups.containsKey(key)) {
+                groups.merge(
+                        key,
+                        new Group(message, 1, operation.time(), operation.time()),
+                        (old, next) -> new Group(old.message, old.count + 1, old.first, next.last));
+            }
+        }
+        return new UnexpectedErrors(
+                total,
+                groups.values().stream()
+                        .sorted(Comparator.comparingLong(Group::count)
+                                .reversed()
+                                .thenComparingLong(Group::first)
+                                .thenComparing(Group::message))
+                        .limit(MAX_GROUPS)
+                        .toList());
+    }
+
+    /** Returns the error of a completion as one line of at most 200 characters, without control characters. */
+    public static String message(Operation completion) {
+        String text = String.valueOf(completion.error());
+        text = text.startsWith("other: ") ? text.substring("other: ".length()) : text;
+        if (text.codePointCount(0, text.length()) > MAX_LENGTH) {
+            text = text.substring(0, text.offsetByCodePoints(0, MAX_LENGTH - 1)) + "…";
+        }
+        return text.replaceAll("\\s+", " ")
+                .replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD")
+                .strip();
+    }
+
+    /** Returns the key under which messages are grouped. */
+    public static String withoutNumbers(String message) {
+        return NUMBER.matcher(message).replaceAll("…");
+    }
+
+    /** Returns the form stored in {@code verdict.json}. */
+    Map<String, Object> details() {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("total", total);
+        details.put(
+                "mostFrequent", groups.stream().map(UnexpectedErrors::details).toList());
+        return details;
+    }
+
+    private static Map<String, Object> details(Group group) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        details.put("message", group.message);
+        details.put("count", group.count);
+        details.put("firstMs", group.first / 1_000_000);
+        details.put("lastMs", group.last / 1_000_000);
+        return details;
+    }
+}
