@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -78,12 +78,16 @@ final class NightlyCommand extends Subcommand {
     @Override
     public Integer call() {
         PrintWriter out = out();
-        Night night = night(NightFolder.of(runs, NightFolder.dayOf(Instant.now())), out::println);
+        NightFolder folder = NightFolder.of(runs, NightFolder.dayOf(Instant.now()));
+        int part = part(0);
+        int parts = part(1);
+        long limit = bytes(keep);
         if (list) {
-            night.plan().forEach(out::println);
+            usage(() -> Night.preview(folder, budget, matrix, out::println)).forEach(out::println);
             out.flush();
             return ExitCode.VALID.number();
         }
+        Night night = usage(() -> new Night(main.again(), folder, budget, matrix, part, parts, limit, out::println));
         try (Interrupts interrupts = Interrupts.handledBy(night::stop)) {
             return announce(night.folder(), night.run(), out);
         }
@@ -110,9 +114,10 @@ final class NightlyCommand extends Subcommand {
         return ExitCode.of(report.verdict()).number();
     }
 
-    private Night night(NightFolder folder, Consumer<String> narrator) {
+    /** Reports a wrong matrix as a usage error. */
+    private static <T> T usage(Supplier<T> readsMatrix) {
         try {
-            return new Night(main.again(), folder, budget, matrix, part(0), part(1), bytes(keep), narrator);
+            return readsMatrix.get();
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

@@ -118,6 +118,11 @@ record Matrix(
                     Objects.requireNonNullElse(weight, 1));
         }
 
+        /** Returns whether probing this entry could execute something it names: settings can hold paths, too. */
+        boolean mayNameExecutables() {
+            return version.isPresent() || !hosts.isEmpty() || !set.isEmpty();
+        }
+
         private static String known(String system) {
             if (!Systems.names().contains(system)) {
                 throw new WrongValue(
@@ -238,7 +243,7 @@ record Matrix(
         return new Matrix(places, workloads, faults, limits, accept, from);
     }
 
-    /** Which place or workload that the file names no run has tested, in words; empty when all were tested. */
+    /** Describes the places, workloads and faults that the file names and no run has tested; empty if there are none. */
     String untested(List<Place> all, List<NightRun> runs) {
         List<String> missing = new ArrayList<>();
         if (!places.isEmpty()) {
@@ -251,10 +256,31 @@ record Matrix(
                 .filter(name -> runs.stream()
                         .noneMatch(run -> !run.canary() && run.workload().equals(name)))
                 .forEach(missing::add);
-        return missing.isEmpty()
+        List<String> unavailable = new ArrayList<>();
+        for (String fault : faults) {
+            if (all.stream().filter(Place::usable).noneMatch(place -> selectsAny(fault, place.faults()))) {
+                unavailable.add(fault);
+            } else if (runs.stream().noneMatch(run -> !run.canary() && selectsAny(fault, run.happened()))) {
+                missing.add(fault);
+            }
+        }
+        List<String> parts = new ArrayList<>();
+        if (!missing.isEmpty()) {
+            parts.add(String.join("; ", missing) + " (a longer --budget gives time for more)");
+        }
+        if (!unavailable.isEmpty()) {
+            parts.add(String.join("; ", unavailable)
+                    + " (not available in any place; the first lines of the output say why)");
+        }
+        return parts.isEmpty()
                 ? ""
-                : "not tested, although the file names " + (missing.size() == 1 ? "it: " : "them: ")
-                        + String.join("; ", missing) + " (a longer --budget gives time for more)";
+                : "not tested, although the file names "
+                        + (missing.size() + unavailable.size() == 1 ? "it: " : "them: ") + String.join("; ", parts);
+    }
+
+    /** Returns whether {@code name}, a family or a variant, selects one of the {@code family:variant} names. */
+    static boolean selectsAny(String name, List<String> variants) {
+        return variants.stream().anyMatch(variant -> variant.equals(name) || variant.startsWith(name + ":"));
     }
 
     /** Whether a night of the other one is a night of this one, whichever known bugs they accept. */

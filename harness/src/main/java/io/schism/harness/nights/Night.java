@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -123,10 +124,24 @@ public final class Night {
             long keep,
             Consumer<String> narrator,
             LongSupplier clock) {
+        this(schism, folder, budget, matrix, shard, shards, keep, narrator, clock, Place::of);
+    }
+
+    private Night(
+            List<String> schism,
+            NightFolder folder,
+            Duration budget,
+            Optional<Path> matrix,
+            int shard,
+            int shards,
+            long keep,
+            Consumer<String> narrator,
+            LongSupplier clock,
+            BiFunction<Matrix, Consumer<String>, List<Place>> findPlaces) {
         this.clock = clock;
         this.began = clock.getAsLong();
         this.matrix = matrix.map(MatrixFile::read).orElse(Matrix.ALL);
-        this.places = Place.of(this.matrix, narrator);
+        this.places = findPlaces.apply(this.matrix, narrator);
         if (places.stream().noneMatch(Place::usable)) {
             throw new EnvironmentException("nothing can be tested here; the lines above say why");
         }
@@ -162,8 +177,29 @@ public final class Night {
         return folder;
     }
 
-    /** What {@link #run} would do, in lines for people. Nothing is run or written. */
-    public List<String> plan() {
+    /**
+     * Returns the lines that describe what a night with these arguments would run. Writes nothing, executes no program
+     * that the matrix names, and contacts none of its hosts.
+     *
+     * @throws IllegalArgumentException if the matrix is wrong
+     */
+    public static List<String> preview(
+            NightFolder folder, Duration budget, Optional<Path> matrix, Consumer<String> narrator) {
+        return new Night(
+                        List.of(),
+                        folder,
+                        budget,
+                        matrix,
+                        1,
+                        1,
+                        Long.MAX_VALUE,
+                        narrator,
+                        System::nanoTime,
+                        Place::preview)
+                .plan();
+    }
+
+    private List<String> plan() {
         long runs = timeForRun(Duration.ZERO) ? Math.max(1, left().dividedBy(usual())) : 0;
         return plan(EarlierNights.before(folder)).lines(runs);
     }

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -52,7 +53,20 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
      * @throws IllegalArgumentException when something that is named is wrong or cannot be had, in one line that says where it stands
      */
     static List<Place> of(Matrix matrix, Consumer<String> narrator) {
-        List<Place> places = matrix.places().isEmpty() ? everywhere(matrix, narrator) : named(matrix);
+        return of(matrix, true, narrator);
+    }
+
+    /**
+     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. Such places
+     * are not probed, so they may list faults that turn out to be unavailable.
+     */
+    static List<Place> preview(Matrix matrix, Consumer<String> narrator) {
+        return of(matrix, false, narrator);
+    }
+
+    private static List<Place> of(Matrix matrix, boolean trusted, Consumer<String> narrator) {
+        List<Place> places =
+                matrix.places().isEmpty() ? everywhere(matrix, narrator) : named(matrix, trusted, narrator);
         places.stream()
                 .filter(place -> !place.usable())
                 .forEach(place -> narrator.accept("left out " + place.name + ": none of the "
@@ -79,15 +93,16 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         return !workloads.isEmpty() && !faults.isEmpty();
     }
 
-    private static List<Place> named(Matrix matrix) {
+    private static List<Place> named(Matrix matrix, boolean trusted, Consumer<String> narrator) {
         List<Place> places = new ArrayList<>();
         for (int i = 0; i < matrix.places().size(); i++) {
             Entry entry = matrix.places().get(i);
             String part = "/places/" + i;
-            check(entry, part, matrix.file());
+            boolean probe = trusted || !entry.mayNameExecutables();
+            check(entry, part, matrix.file(), probe);
             Place place;
             try {
-                place = of(entry, matrix);
+                place = probe ? probed(entry, matrix, narrator) : unprobed(entry, matrix, narrator);
             } catch (EnvironmentException e) {
                 throw matrix.file().wrong(part + "/environment", String.valueOf(e.getMessage()));
             }
@@ -101,7 +116,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
     }
 
     /** Looks at one part after the other, so that the error names the line of the one that is wrong. */
-    private static void check(Entry entry, String part, MatrixFile file) {
+    private static void check(Entry entry, String part, MatrixFile file, boolean probe) {
         SystemType type = Systems.named(entry.system());
         new TreeMap<>(entry.set()).forEach((name, value) -> {
             try {
@@ -113,6 +128,9 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         entry.version().flatMap(type::refusal).ifPresent(why -> {
             throw file.wrong(part + "/version", why);
         });
+        if (!probe) {
+            return;
+        }
         try {
             var unused = type.create(SystemOptions.local(entry.set(), entry.version()));
         } catch (IllegalArgumentException | EnvironmentException e) {
@@ -145,7 +163,8 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
             }
             for (Optional<String> program : system.programs()) {
                 try {
-                    places.add(of(new Entry(system.name(), environment, List.of(), program, Map.of(), 1), matrix));
+                    places.add(probed(
+                            new Entry(system.name(), environment, List.of(), program, Map.of(), 1), matrix, narrator));
                 } catch (EnvironmentException missing) {
                     narrator.accept("left out " + system.name()
                             + program.map(" "::concat).orElse("") + ": " + missing.getMessage());
@@ -155,11 +174,36 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         return places;
     }
 
-    private static Place of(Entry entry, Matrix matrix) {
+    /** Asks the system for its version and the environment for its faults, which runs the entry's programs. */
+    private static Place probed(Entry entry, Matrix matrix, Consumer<String> narrator) {
+        TestedSystem system = Systems.named(entry.system()).create(SystemOptions.local(entry.set(), entry.version()));
+        List<Finding> faults = new Doctor(entry.version(), entry.hosts()).faults(entry.environment(), entry.system());
+        String version = system.description().getOrDefault("version", "");
+        return of(entry, matrix, version, system.abilities()::containsAll, faults, narrator);
+    }
+
+    /** Takes the entry as it is written, and assumes that every workload and fault is available. */
+    private static Place unprobed(Entry entry, Matrix matrix, Consumer<String> narrator) {
+        List<Finding> faults = FaultCatalog.standard().families().stream()
+                .flatMap(family -> family.variants().stream()
+                        .map(variant -> new Finding(family.name() + ":" + variant.name(), true, "")))
+                .toList();
+        String version = entry.version().filter(name -> !name.contains("/")).orElse("");
+        Place place = of(entry, matrix, version, needs -> true, faults, narrator);
+        narrator.accept(place.name + " was not probed, because --list executes nothing that the file names;"
+                + " it may have fewer workloads and faults than listed");
+        return place;
+    }
+
+    private static Place of(
+            Entry entry,
+            Matrix matrix,
+            String release,
+            Predicate<List<Class<?>>> supports,
+            List<Finding> faults,
+            Consumer<String> narrator) {
         SystemType type = Systems.named(entry.system());
-        TestedSystem system = type.create(SystemOptions.local(entry.set(), entry.version()));
-        StringBuilder name =
-                new StringBuilder((type.name() + " " + system.description().getOrDefault("version", "")).strip());
+        StringBuilder name = new StringBuilder((type.name() + " " + release).strip());
         List<String> options = new ArrayList<>(List.of("--system", type.name(), "--env", entry.environment()));
         if (!entry.hosts().isEmpty()) {
             options.addAll(List.of("--hosts", String.join(",", entry.hosts())));
@@ -179,14 +223,21 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
                 : type.workloads().stream()
                         .filter(workload -> matrix.workloads().contains(workload.name()))
                         .toList();
+        name.append(", ").append(entry.environment());
+        List<String> available = available(faults);
+        for (String fault : matrix.faults()) {
+            if (!Matrix.selectsAny(fault, available)) {
+                narrator.accept("left out " + fault + " on " + name + ": " + whyUnavailable(fault, faults));
+            }
+        }
         return new Place(
-                name + ", " + entry.environment(),
+                name.toString(),
                 options,
                 asked.stream()
-                        .filter(workload -> system.abilities().containsAll(workload.needs()))
+                        .filter(workload -> supports.test(workload.needs()))
                         .map(SessionWorkload::name)
                         .toList(),
-                faults(entry).stream().filter(matrix::allows).toList(),
+                available.stream().filter(matrix::allows).toList(),
                 entry.weight());
     }
 
@@ -202,22 +253,42 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         return JsonLines.read(night.resolve(FILE), Place.class);
     }
 
-    /** Those that can be had there. */
-    private static List<String> faults(Entry entry) {
-        FaultCatalog catalog = FaultCatalog.standard();
+    /**
+     * Returns the {@code family:variant} names of the faults that a campaign can use.
+     *
+     * @throws EnvironmentException if the findings say that no node can be started
+     */
+    private static List<String> available(List<Finding> findings) {
         List<String> faults = new ArrayList<>();
-        for (Finding finding : new Doctor(entry.version(), entry.hosts()).faults(entry.environment(), entry.system())) {
-            String[] names = finding.name().split(":", 2);
-            if (names.length == 1) {
+        for (Finding finding : findings) {
+            if (!finding.name().contains(":")) {
                 if (!finding.works()) {
                     throw new EnvironmentException(finding.words());
                 }
-            } else if (finding.works()
-                    && !finding.name().startsWith(DAMAGE)
-                    && catalog.variant(names[0], names[1]).onlyOnDemand().isEmpty()) {
+            } else if (unavailable(finding).isEmpty()) {
                 faults.add(finding.name());
             }
         }
         return faults;
+    }
+
+    private static String whyUnavailable(String fault, List<Finding> findings) {
+        return findings.stream()
+                .filter(finding -> Matrix.selectsAny(fault, List.of(finding.name())))
+                .flatMap(finding -> unavailable(finding).stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns why a campaign cannot use the fault of this finding, or empty if it can. */
+    private static Optional<String> unavailable(Finding fault) {
+        if (!fault.works()) {
+            return Optional.of(fault.words());
+        }
+        String[] names = fault.name().split(":", 2);
+        Optional<String> excluded = fault.name().startsWith(DAMAGE)
+                ? Optional.of("systems are not expected to survive it")
+                : FaultCatalog.standard().variant(names[0], names[1]).onlyOnDemand();
+        return excluded.map(why -> "only ./schism test injects it (" + why + ")");
     }
 }

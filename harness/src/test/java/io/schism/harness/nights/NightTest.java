@@ -40,6 +40,10 @@ class NightTest {
             # Schism's part: makes a run directory and says its verdict.
             for last; do :; done
             run="$last/store/$$"; mkdir -p "$run"; echo '{}' > "$run/run.json"
+            for fault in $(echo "$*" | sed 's/.*--faults //; s/ .*//; s/,/ /g'); do
+              id=$((id + 1))
+              echo "$fault" | sed 's/\\(.*\\):\\(.*\\)/{"id":'$id',"event":"evidence","happened":true,"fault":"\\1","variant":"\\2"}/'
+            done > "$run/faults.jsonl"
             verdict=%s
             case "$*" in *"read=stale"*) verdict=%s;; esac
             echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"said so\\", \\"checkers\\": []}" > "$run/verdict.json"
@@ -149,13 +153,56 @@ class NightTest {
 
     @Test
     void theListShowsThePlanAndRunsNothing() throws IOException {
-        Night night =
-                new Night(List.of("false"), folder(), BUDGET, Optional.of(matrix), 1, 1, Long.MAX_VALUE, lines::add);
-
-        assertThat(night.plan())
+        assertThat(Night.preview(folder(), BUDGET, Optional.of(matrix), lines::add))
                 .contains("raft 3.3.0, local, by --system raft --env local")
                 .anyMatch(line -> line.startsWith("  faults     kill (all"));
         assertThat(folder().path()).doesNotExist();
+    }
+
+    @Test
+    void theListExecutesNoProgramAndContactsNoHostOfTheFile() throws IOException {
+        Path marker = runs.resolve("executed");
+        Path program =
+                Files.writeString(runs.resolve("etcd"), "#!/bin/sh\ntouch " + marker + "\necho etcd Version: 3.5.1\n");
+        assertThat(program.toFile().setExecutable(true)).isTrue();
+        Files.writeString(matrix, """
+                places:
+                  - {system: etcd, version: %s}
+                  - {system: etcd, set: {upgrade-to: %s}}
+                  - {system: raft, environment: ssh, hosts: [a.invalid]}
+                faults: [kill]
+                """.formatted(program, program));
+
+        assertThat(Night.preview(folder(), BUDGET, Optional.of(matrix), lines::add))
+                .anyMatch(line -> line.startsWith("etcd " + program + ", local, by "))
+                .anyMatch(line -> line.startsWith("raft, ssh, by "));
+        assertThat(lines).filteredOn(line -> line.contains("was not probed")).hasSize(3);
+        assertThat(marker).doesNotExist();
+
+        Files.writeString(matrix, "places: [{system: etcd, version: " + program + "}]\n");
+        var unused = Place.of(MatrixFile.read(matrix), line -> {});
+        assertThat(marker).as("a real night probes the program").exists();
+    }
+
+    @Test
+    void aNightIsUnknownWhenANamedFaultIsUnavailable() throws IOException {
+        Files.writeString(matrix, "places: [{system: raft}]\nfaults: [kill, \"packet:loss\"]\n");
+
+        NightReport report = wholeNight(RUN.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).contains("the file names it: packet:loss (not available in any place");
+        assertThat(lines).anyMatch(line -> line.startsWith("left out packet:loss on raft 3.3.0, local: "));
+    }
+
+    @Test
+    void aNightIsUnknownWhenANamedFaultWasNeverVerified() throws IOException {
+        String pauseHasNoEffect = RUN.replace("done >", "done | grep -v pause >");
+
+        NightReport report = wholeNight(pauseHasNoEffect.formatted("valid", "invalid"), BUDGET);
+
+        assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
+        assertThat(report.reason()).contains("the file names it: pause (a longer --budget");
     }
 
     @Test
