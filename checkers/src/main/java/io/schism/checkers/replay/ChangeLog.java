@@ -11,14 +11,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,20 +83,23 @@ final class ChangeLog {
     }
 
     /** What the key had at this position, or null. */
-    @Nullable Entry get(String key, long position) {
+    @Nullable
+    Entry get(String key, long position) {
         Versions versions = keys.get(key);
         Entry entry = versions == null ? null : versions.at(position);
         return entry == null || entry.deleted() ? null : entry;
     }
 
     /** The last change of the key up to this position, deletions too, or null. */
-    @Nullable Entry lastChange(String key, long position) {
+    @Nullable
+    Entry lastChange(String key, long position) {
         Versions versions = keys.get(key);
         return versions == null ? null : versions.at(position);
     }
 
     /** The first change of the key after this position, or null. */
-    @Nullable Entry nextChange(String key, long position) {
+    @Nullable
+    Entry nextChange(String key, long position) {
         Versions versions = keys.get(key);
         return versions == null ? null : versions.after(position);
     }
@@ -114,13 +120,24 @@ final class ChangeLog {
         return found;
     }
 
+    /** Returns the last change of each of these keys up to this revision, including deletions. */
+    List<Entry> lastChanges(Keys wanted, long revision) {
+        Set<String> names = wanted.end() == null
+                ? Set.of(wanted.first())
+                : part(wanted.first(), wanted.end()).keySet();
+        return names.stream()
+                .flatMap(key -> Stream.ofNullable(lastChange(key, revision)))
+                .toList();
+    }
+
     /**
      * Holds what a watch of some keys was told against the log, as far as that is known.
      *
      * @param place of its completion in the history
      * @param compacted what keys had before this position may be forgotten
+     * @param opening whether the watch had delivered no event before this response
      */
-    void judge(int place, long from, Watched watch, Told answer, long compacted) {
+    void judge(int place, long from, Watched watch, Told answer, long compacted, boolean opening) {
         Keys watched = watch.keys();
         if (!ordered(place, from, answer)) {
             return;
@@ -136,45 +153,65 @@ final class ChangeLog {
                         "watch-disagrees",
                         "At position " + position + " a watch of " + watched + " was told " + words(given, right)
                                 + ", but the log has " + (right.isEmpty() ? "no change of theirs" : right),
-                        List.of(history.get(history.pairOf(place)), excerpt(place, position, given), excerpt(position)),
+                        new Witnesses(history)
+                                .call(place, position)
+                                .call(toldAt(position), position)
+                                .operations(),
                         Map.of("position", position));
                 return;
             }
         }
-        if (watch.previous() && last(answer) <= end) {
-            judgePrevious(place, watched, answer, compacted);
+        if (watch.previous()) {
+            checkPrevious(place, watched, answer, compacted, opening);
         }
     }
 
-    private void judgePrevious(int place, Keys watched, Told answer, long compacted) {
-        Deque<Entry> told = new ArrayDeque<>(answer.previous());
+    private void checkPrevious(int place, Keys watched, Told answer, long compacted, boolean opening) {
+        Deque<Entry> delivered = new ArrayDeque<>(answer.previous());
+        Entry event = null;
+        Entry expected = null;
+        boolean onlyLeading = opening;
         for (Entry change : answer.changes()) {
+            if (change.modified() > end) {
+                delivered.clear(); // The rest may belong to events after the end of the log.
+                onlyLeading = false;
+                break;
+            }
             Entry right = get(change.key(), change.modified() - 1);
-            if (right != null && right.equals(told.peek())) {
-                told.remove();
+            if (right != null && right.equals(delivered.peek())) {
+                delivered.remove();
             } else if (right != null && change.modified() > compacted) {
-                wrongPrevious(
-                        place,
-                        change.modified(),
-                        "a watch of " + watched + " was not told that before " + change + " there was " + right);
-                return;
+                onlyLeading &= delivered.size() == answer.previous().size();
+                if (event == null) {
+                    event = change;
+                    expected = right;
+                }
             }
         }
-        if (!told.isEmpty()) {
-            wrongPrevious(
-                    place,
-                    last(answer),
-                    "a watch of " + watched + " had been told that " + told.peek() + " of position "
-                            + told.element().modified() + " was replaced, but none of its changes did that");
+        Operation response = history.get(place);
+        String watch = "a watch of " + watched + " by process " + response.process() + " delivered ";
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        Witnesses witnesses = new Witnesses(history);
+        String message;
+        if (event != null && expected != null) {
+            message =
+                    "Missing prev_kv: " + watch + event + " at revision " + event.modified() + Witnesses.time(response)
+                            + " without the previous value " + expected + " of revision " + expected.modified();
+            details.put("position", event.modified());
+            details.put(Replay.LEADING_EVENTS_LACK_PREVIOUS, onlyLeading && delivered.isEmpty());
+            witnesses.call(place, event.modified()).call(toldAt(expected.modified()), expected.modified());
+        } else if (!delivered.isEmpty()) {
+            message = "Unexpected prev_kv: " + watch + delivered.element() + " of revision "
+                    + delivered.element().modified() + Witnesses.time(response)
+                    + " as a previous value, but none of its events replaced that value";
+            details.put("position", last(answer));
+            witnesses.call(place);
+            answer.changes().forEach(change -> witnesses.call(place, change.modified()));
+        } else {
+            return;
         }
-    }
-
-    private void wrongPrevious(int place, long position, String words) {
-        findings.add(
-                "watch-disagrees",
-                "At position " + position + " " + words,
-                List.of(history.get(history.pairOf(place)), history.get(place)),
-                Map.of("position", position));
+        details.put("failing", response.index());
+        findings.add("watch-disagrees", message, witnesses.operations(), details);
     }
 
     /** The keys that go with this lease at this position. */
@@ -356,25 +393,15 @@ final class ChangeLog {
                 "members-disagree",
                 "At position " + position + " one watch was told " + words(most.getKey(), most.getKey()) + ", another "
                         + words(other.getKey(), most.getKey()),
-                List.of(
-                        excerpt(most.getValue().get(0), position, most.getKey()),
-                        excerpt(other.getValue().get(0), position, other.getKey())),
+                new Witnesses(history)
+                        .call(most.getValue().get(0), position)
+                        .call(other.getValue().get(0), position)
+                        .operations(),
                 Map.of("position", position));
     }
 
     private static String words(List<Entry> changes, List<Entry> right) {
         return changes.isEmpty() ? "of no change" : Entry.words(changes, right);
-    }
-
-    /** The operation that was first told of this position, with that alone. */
-    Operation excerpt(long position) {
-        return excerpt(toldAt(position), position, at(position));
-    }
-
-    /** The completion with this position alone; whole, it may hold thousands of changes. */
-    private Operation excerpt(int place, long position, List<Entry> version) {
-        Operation whole = history.get(place);
-        return whole.withKeyAndValue(whole.key(), new Told(position, version).json());
     }
 
     /** Builds the history of each key and checks that it adds up. */
@@ -389,11 +416,15 @@ final class ChangeLog {
                 Entry before = versions.at(position);
                 Entry standing = before == null || before.deleted() ? null : before;
                 if (!follows(change, standing)) {
+                    Witnesses witnesses = new Witnesses(history).call(toldAt(position), position);
+                    if (before != null) {
+                        witnesses.call(toldAt(before.modified()), before.modified());
+                    }
                     findings.add(
                             "change-missing",
                             "At position " + position + " the log has " + described(change) + ", which cannot follow "
                                     + (standing == null ? "a key that is not there" : described(standing)),
-                            List.of(excerpt(position)),
+                            witnesses.operations(),
                             Map.of("position", position, "key", change.key()));
                 }
                 versions.add(change);
@@ -441,12 +472,14 @@ final class ChangeLog {
             return low;
         }
 
-        @Nullable Entry at(long position) {
+        @Nullable
+        Entry at(long position) {
             int count = until(position);
             return count == 0 ? null : entries[count - 1];
         }
 
-        @Nullable Entry after(long position) {
+        @Nullable
+        Entry after(long position) {
             int count = until(position);
             return count == size ? null : entries[count];
         }

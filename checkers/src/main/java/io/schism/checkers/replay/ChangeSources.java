@@ -4,7 +4,6 @@ import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.Findings;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.replay.Replay.Suspect;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Delete;
@@ -45,8 +44,8 @@ final class ChangeSources {
     private long @Nullable [] firstWrites;
     private final List<Suspect> suspects = new ArrayList<>();
 
-    /** Requests without an answer that were found in the log by their value. */
-    private final Set<Integer> taken = new HashSet<>();
+    /** Requests without an answer that were found in the log by their value, and at which revision. */
+    private final Map<Integer, Long> taken = new HashMap<>();
 
     /** Places of the invocations that make or remove the keys by which clients wait for locks. */
     private final Map<String, List<Integer>> waiting = new HashMap<>();
@@ -94,26 +93,27 @@ final class ChangeSources {
         int other = maker(position);
         if (other >= 0) {
             return Optional.of(new Suspect(
-                    "position-shared",
-                    completion,
-                    "two writes were acknowledged at position " + position,
-                    List.of(other),
-                    null,
-                    position));
+                            "position-shared",
+                            completion,
+                            "two writes were acknowledged at position " + position,
+                            null,
+                            position)
+                    .withCalls(List.of(other)));
         }
         makers[(int) position] = invocation + 1;
         if (effect.equals(log.at(position))) {
             return Optional.empty();
         }
         return Optional.of(new Suspect(
-                "lost-write",
-                completion,
-                operation.f() + " was acknowledged at position " + position + " and must have made there " + effect
-                        + ", but the log has "
-                        + (log.at(position).isEmpty() ? "no change" : Entry.words(log.at(position), effect)),
-                List.of(),
-                effect.isEmpty() ? null : effect.get(0).key(),
-                position));
+                        "lost-write",
+                        completion,
+                        operation.f() + " was acknowledged at position " + position + " and must have made there "
+                                + effect
+                                + ", but the log has "
+                                + (log.at(position).isEmpty() ? "no change" : Entry.words(log.at(position), effect)),
+                        effect.isEmpty() ? null : effect.get(0).key(),
+                        position)
+                .withRevision(position));
     }
 
     /** The lowest position of any change whose request was sent after this place in the history. */
@@ -180,12 +180,17 @@ final class ChangeSources {
             }
             if (early > 0 && possible.isEmpty()) {
                 suspect(
-                        "lease-ended-early",
-                        position,
-                        "the keys of lease " + lease + " were gone " + early / 1_000_000 + " ms before its time: "
-                                + changes,
-                        NOBODY,
-                        changes.get(0));
+                                "lease-ended-early",
+                                position,
+                                "the keys of lease " + lease + " were gone " + early / 1_000_000
+                                        + " ms before its time: " + changes,
+                                NOBODY,
+                                changes.get(0))
+                        .withLease(lease)
+                        .withCalls(leases.binding(
+                                lease,
+                                position,
+                                history.get(log.toldAt(position)).time()));
                 continue;
             }
             candidates.put(position, possible);
@@ -296,32 +301,40 @@ final class ChangeSources {
             return;
         }
         StoreRequest request = StoreRequest.of(invocation.f(), invocation.value());
-        if (taken.contains(writer)) {
+        if (taken.containsKey(writer)) {
             suspect(
-                    "done-twice",
-                    position,
-                    invocation.f() + " took effect again at position " + position,
-                    writer,
-                    change);
+                            "done-twice",
+                            position,
+                            invocation.f() + " took effect again at position " + position,
+                            writer,
+                            change)
+                    .withRevision(Objects.requireNonNull(taken.get(writer)));
         } else if (!makes(request, position)) {
             List<Entry> right = effect(request, position);
             suspect(
-                    "torn-write",
-                    position,
-                    "at position " + position + " the log has " + Entry.words(log.at(position), right) + ", but "
-                            + request + " makes " + right + " of the state there",
-                    writer,
-                    change);
+                            "torn-write",
+                            position,
+                            "at position " + position + " the log has " + Entry.words(log.at(position), right)
+                                    + ", but " + request + " makes " + right + " of the state there",
+                            writer,
+                            change)
+                    .withState(
+                            request instanceof Txn txn
+                                    ? txn.comparisons().stream()
+                                            .map(Comparison::keys)
+                                            .toList()
+                                    : List.of());
         } else if (known[writer] >= position) {
             suspect(
-                    "write-out-of-order",
-                    position,
-                    request + " took effect at position " + position + ", but position " + known[writer]
-                            + " had been told before it was sent",
-                    writer,
-                    change);
+                            "write-out-of-order",
+                            position,
+                            request + " took effect at position " + position + ", but position " + known[writer]
+                                    + " had been told before it was sent",
+                            writer,
+                            change)
+                    .withResponse(knownFrom[writer], known[writer]);
         }
-        taken.add(writer);
+        taken.putIfAbsent(writer, position);
         makers[(int) position] = writer + 1;
     }
 
@@ -360,7 +373,7 @@ final class ChangeSources {
         candidates.forEach((position, possible) -> {
             if (!find(position, candidates, given, new HashSet<>())) {
                 Entry change = log.at(position).get(0);
-                suspect(
+                Suspect unasked = suspect(
                         "unasked-change",
                         position,
                         "the log has " + log.at(position) + " at position " + position
@@ -369,6 +382,10 @@ final class ChangeSources {
                                         : ", but every request that can have made it is needed for another change"),
                         NOBODY,
                         change);
+                for (Attempt attempt : possible) {
+                    unasked.withCalls(List.of(attempt.place));
+                    Optional.ofNullable(given.get(attempt.place)).ifPresent(unasked::withRevision);
+                }
             }
         });
         firstWriteAfter(0); // goes by the makers known so far: those that follow are only possible ones
@@ -378,7 +395,7 @@ final class ChangeSources {
     private boolean find(
             long position, Map<Long, List<Attempt>> candidates, Map<Integer, Long> given, Set<Integer> tried) {
         for (Attempt attempt : Objects.requireNonNull(candidates.get(position))) {
-            if (taken.contains(attempt.place) || !tried.add(attempt.place)) {
+            if (taken.containsKey(attempt.place) || !tried.add(attempt.place)) {
                 continue;
             }
             Long other = given.get(attempt.place);
@@ -390,13 +407,11 @@ final class ChangeSources {
         return false;
     }
 
-    private void suspect(String title, long position, String words, int writer, @Nullable Entry change) {
-        suspects.add(new Suspect(
-                title,
-                log.toldAt(position),
-                words,
-                writer == NOBODY ? List.of() : List.of(writer),
-                change == null ? null : change.key(),
-                position - 1));
+    private Suspect suspect(String title, long position, String words, int writer, Entry change) {
+        Suspect suspect = new Suspect(title, log.toldAt(position), words, change.key(), position - 1)
+                .withRevision(position)
+                .withCalls(writer == NOBODY ? List.of() : List.of(writer));
+        suspects.add(suspect);
+        return suspect;
     }
 }

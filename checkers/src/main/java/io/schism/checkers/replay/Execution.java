@@ -36,13 +36,20 @@ final class Execution {
     private final List<Entry> changes = new ArrayList<>();
     private @Nullable Contradiction contradiction;
 
+    /** What the current step reads, and at which revision. */
+    private List<Keys> scope = List.of();
+
+    private long revision;
+
     /**
      * What an answer says wrongly.
      *
      * @param words what was answered and what the store held
      * @param key the key concerned, or null when it is not one key
+     * @param scope the keys whose state decides the response
+     * @param revision the revision of that state
      */
-    record Contradiction(String words, @Nullable String key) {}
+    record Contradiction(String words, @Nullable String key, List<Keys> scope, long revision) {}
 
     private Execution(ChangeLog log, long base) {
         this.log = log;
@@ -67,20 +74,26 @@ final class Execution {
     }
 
     /** The first thing in which the answer is wrong, or null. */
-    @Nullable Contradiction contradiction() {
+    @Nullable
+    Contradiction contradiction() {
         return contradiction;
     }
 
     private void run(StoreRequest request, @Nullable StoreAnswer given) {
+        revision = request instanceof Get old && old.at() > 0 ? old.at() : base;
         if (request instanceof Get get) {
+            scope = List.of(get.keys());
             read(get, (Found) given);
         } else if (request instanceof Put put) {
+            scope = List.of();
             write(put, (Written) given);
         } else if (request instanceof Append append) {
             write(append.after(get(append.key())), (Written) given);
         } else if (request instanceof Delete delete) {
+            scope = List.of(delete.keys());
             delete(delete, (Deleted) given);
         } else if (request instanceof Txn txn) {
+            scope = txn.comparisons().stream().map(Comparison::keys).toList();
             decide(txn, (Decided) given);
         } else {
             throw new IllegalArgumentException(request + " reads and writes no keys");
@@ -122,12 +135,12 @@ final class Execution {
                 .allMatch(comparison -> comparison.holdsForAll(log.range(comparison.keys(), base)));
         List<StoreAnswer> answers = given == null || given.succeeded() != holds ? List.of() : given.answers();
         if (given != null && given.succeeded() != holds) {
-            Comparison first =
-                    txn.comparisons().isEmpty() ? null : txn.comparisons().get(0);
             contradict(
                     (holds ? "its comparisons hold" : "one of its comparisons does not hold")
                             + " there, but it went the other way",
-                    first == null ? null : first.key());
+                    scope.size() == 1 && scope.get(0).end() == null
+                            ? scope.get(0).first()
+                            : null);
         }
         List<StoreRequest> steps = holds ? txn.then() : txn.otherwise();
         for (int i = 0; i < steps.size(); i++) {
@@ -220,7 +233,7 @@ final class Execution {
 
     private void contradict(String words, @Nullable String key) {
         if (contradiction == null) {
-            contradiction = new Contradiction(words, key);
+            contradiction = new Contradiction(words, key, key == null ? scope : List.of(), revision);
         }
     }
 

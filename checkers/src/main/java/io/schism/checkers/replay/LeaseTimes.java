@@ -3,9 +3,11 @@ package io.schism.checkers.replay;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreAnswer.Leased;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** How long every lease was promised to live, and who began to end one. For one thread. */
@@ -26,7 +28,7 @@ final class LeaseTimes {
     private boolean clocksMoved;
 
     /** A lease has so much time from the sending of its grant or renewal on. */
-    private record Promise(long told, long until, long seconds, long term, long leader) {}
+    private record Promise(int index, long told, long until, long seconds, long term, long leader) {}
 
     /** By term of a leader: the highest position at which an answer was given in it. */
     private final Map<Long, Long> reached = new HashMap<>();
@@ -39,8 +41,8 @@ final class LeaseTimes {
         clocksMoved |= operation.f().equals("clock");
     }
 
-    /** A grant or renewal was answered. */
-    void prolonged(Operation invocation, Operation completion, Leased answer) {
+    /** Records a grant or renewal that completed at this index of the history. */
+    void prolonged(int index, Operation invocation, Operation completion, Leased answer) {
         if (invocation.time() < 0) {
             clocksMoved = true;
             return;
@@ -56,7 +58,7 @@ final class LeaseTimes {
         touched.merge(answer.lease(), completion.time(), Math::max);
         long until = invocation.time() + TimeUnit.SECONDS.toNanos(answer.seconds());
         promises.computeIfAbsent(answer.lease(), lease -> new ArrayList<>())
-                .add(new Promise(completion.time(), until, answer.seconds(), answer.term(), answer.leader()));
+                .add(new Promise(index, completion.time(), until, answer.seconds(), answer.term(), answer.leader()));
     }
 
     /**
@@ -87,6 +89,27 @@ final class LeaseTimes {
         long since = Math.max(healed, Math.max(led.getOrDefault(leader, sent), touched.getOrDefault(lease, sent)));
         long life = TimeUnit.SECONDS.toNanos(all.get(0).seconds());
         return sent - since > 2 * life + Replay.LEASE_SLACK.toNanos() ? sent - since : 0;
+    }
+
+    /** Returns the indexes of a lease's grant, and of its last renewal and its revocation before an index. */
+    List<Integer> witnesses(long lease, int before) {
+        List<Integer> indexes = new ArrayList<>();
+        List<Promise> all = promises.getOrDefault(lease, List.of());
+        all.stream().findFirst().ifPresent(grant -> indexes.add(grant.index()));
+        all.stream()
+                .mapToInt(Promise::index)
+                .filter(index -> index < before)
+                .max()
+                .ifPresent(indexes::add);
+        if (revokedBefore(lease, before)) {
+            indexes.add(revoked.get(lease));
+        }
+        return indexes;
+    }
+
+    /** Returns the index of the grant or renewal that keeps a lease alive the longest; see {@link #early}. */
+    List<Integer> binding(long lease, long position, long told) {
+        return longest(lease, position, told).map(Promise::index).stream().toList();
     }
 
     /** Whether it was granted before. */
@@ -129,16 +152,23 @@ final class LeaseTimes {
         if (clocksMoved || all.isEmpty() || (revoked != null && revoked <= told)) {
             return 0;
         }
+        return longest(lease, position, told)
+                .map(promise -> Math.max(0, promise.until() - told))
+                .orElse(0L);
+    }
+
+    private Optional<Promise> longest(long lease, long position, long told) {
+        List<Promise> all = promises.getOrDefault(lease, List.of());
+        if (all.isEmpty()) {
+            return Optional.empty();
+        }
         Promise grant = all.get(0);
         boolean sameTerm = terms.stream()
                 .noneMatch(term -> term[0] > grant.term() && term[1] <= told + TimeUnit.SECONDS.toNanos(1));
-        long until = 0;
-        for (Promise promise : all) {
-            if (promise.told() <= told && (promise.equals(grant) || (sameTerm && confirmed(promise, position)))) {
-                until = Math.max(until, promise.until());
-            }
-        }
-        return Math.max(0, until - told);
+        return all.stream()
+                .filter(promise -> promise.told() <= told)
+                .filter(promise -> promise.equals(grant) || (sameTerm && confirmed(promise, position)))
+                .max(Comparator.comparingLong(Promise::until));
     }
 
     private boolean confirmed(Promise promise, long position) {

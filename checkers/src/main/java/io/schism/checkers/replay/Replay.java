@@ -25,6 +25,7 @@ import io.schism.checkers.replay.StoreRequest.Revoke;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +51,18 @@ import org.jspecify.annotations.Nullable;
  *       lock while an older key waits for it ({@code lock-held-twice}, {@code lock-not-released}).
  * </ul>
  *
- * <p>Every value must be written by one request only. What lies behind the end of the log is not judged, and the verdict then at best unknown. The same
+ * <p>Every value must be written by one request only. After a gap in the log, responses are compared with each other ({@link GapCheck}), and the verdict is invalid or unknown. The same
  * holds when a node did not tell its changes to the end. It takes time and memory in proportion to the history. Stateless.
  */
 public final class Replay implements Checker {
     /** A lease may last twice its time and this much longer. Only then is it a violation. */
     public static final Duration LEASE_SLACK = Duration.ofSeconds(10);
+
+    /**
+     * The evidence detail that is true if the only fault of a watch response is that the first events of a new watch
+     * have no previous value.
+     */
+    public static final String LEADING_EVENTS_LACK_PREVIOUS = "leadingEventsLackPrevious";
 
     private static final String NAME = "replay";
     private static final int NOBODY = -1;
@@ -68,13 +75,13 @@ public final class Replay implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        return new Pass(history, BudgetMeter.start(budget)).run();
+        return new Pass(history, budget).run();
     }
 
     /** One check. */
     private static final class Pass {
         private final History history;
-        private final Findings findings = new Findings(NAME);
+        private final Findings findings;
         private final ChangeLog log;
         private final LeaseTimes leases = new LeaseTimes();
         private final ChangeSources sources;
@@ -94,6 +101,9 @@ public final class Replay implements Checker {
         /** Place of the last answer to a grant that was judged. */
         private int lastGrant = NOBODY;
 
+        /** By process: the request that continues its watch, once that watch has delivered an event. */
+        private final Map<Integer, Changes> continuations = new HashMap<>();
+
         private long judged;
         private long beyond;
         private final Map<String, Long> requests = new TreeMap<>();
@@ -103,9 +113,10 @@ public final class Replay implements Checker {
         private final BudgetMeter meter;
         private @Nullable String spent;
 
-        Pass(History history, BudgetMeter meter) {
+        Pass(History history, Budget budget) {
             this.history = history;
-            this.meter = meter;
+            this.findings = new Findings(NAME);
+            this.meter = BudgetMeter.start(budget);
             this.log = ChangeLog.of(history, findings);
             this.sources = new ChangeSources(history, log, leases, findings, meter);
         }
@@ -119,8 +130,8 @@ public final class Replay implements Checker {
             // Released versions of etcd end leases early. Another violation must not hide behind that.
             suspects.sort(
                     Comparator.comparing((Suspect suspect) -> suspect.title().equals("lease-ended-early"))
-                            .thenComparingInt(Suspect::place));
-            suspects.forEach(this::tell);
+                            .thenComparingInt(Suspect::index));
+            suspects.forEach(suspect -> suspect.report(history, log, sources, leases, findings));
             return result();
         }
 
@@ -153,6 +164,9 @@ public final class Replay implements Checker {
                     completed(i, operation);
                 }
             }
+            if (beyond > 0) {
+                new GapCheck(history, log.end(), findings, meter).run();
+            }
             suspects.addAll(sources.settle());
             won.forEach(Runnable::run);
             if (lastGrant != NOBODY) {
@@ -175,13 +189,14 @@ public final class Replay implements Checker {
                 long overdue = leases.overdue(entry.lease(), sent.time(), answer.leader(), healed);
                 if (overdue > 0) {
                     suspect(
-                            "lease-never-ended",
-                            place,
-                            "nobody had renewed lease " + entry.lease() + " for " + overdue / 1_000_000
-                                    + " ms, without a fault or a change of leader, but its key " + entry
-                                    + " was still there at position " + answer.position(),
-                            entry.key(),
-                            answer.position());
+                                    "lease-never-ended",
+                                    place,
+                                    "nobody had renewed lease " + entry.lease() + " for " + overdue / 1_000_000
+                                            + " ms, without a fault or a change of leader, but its key " + entry
+                                            + " was still there at position " + answer.position(),
+                                    entry.key(),
+                                    answer.position())
+                            .withLease(entry.lease());
                     return;
                 }
             }
@@ -201,6 +216,7 @@ public final class Replay implements Checker {
 
         private void completed(int place, Operation completion) {
             if (completion.type() != Operation.Type.OK) {
+                continuations.remove(completion.process());
                 return;
             }
             int invocation = history.pairOf(place);
@@ -224,7 +240,11 @@ public final class Replay implements Checker {
                             new long[] {telling[0], Math.max(telling[1], answer.position())});
                 }
                 if (asked.watched() != null) {
-                    log.judge(place, asked.from(), asked.watched(), (Told) answer, compacted);
+                    boolean opening = !asked.equals(continuations.remove(completion.process()));
+                    if (!opening || !((Told) answer).changes().isEmpty()) {
+                        continuations.put(completion.process(), new Changes(answer.position() + 1, asked.watched()));
+                    }
+                    log.judge(place, asked.from(), asked.watched(), (Told) answer, compacted, opening);
                 }
                 List<Entry> changes = ((Told) answer).changes();
                 learn(changes.isEmpty() ? 0 : changes.get(changes.size() - 1).modified(), place);
@@ -233,13 +253,14 @@ public final class Replay implements Checker {
             if (answer instanceof Leased leased) {
                 if (request instanceof Grant && leases.known(leased.lease())) {
                     suspect(
-                            "lease-granted-twice",
-                            place,
-                            "lease " + leased.lease() + " was granted twice",
-                            null,
-                            answer.position());
+                                    "lease-granted-twice",
+                                    place,
+                                    "lease " + leased.lease() + " was granted twice",
+                                    null,
+                                    answer.position())
+                            .withLease(leased.lease());
                 }
-                leases.prolonged(history.get(invocation), completion, leased);
+                leases.prolonged(place, history.get(invocation), completion, leased);
                 if (request instanceof Renew) {
                     return; // a node answers it from its own copy, however old
                 }
@@ -247,6 +268,10 @@ public final class Replay implements Checker {
             boolean old = request instanceof Get get && get.at() > 0;
             if ((old ? ((Get) request).at() : answer.position()) > log.end()) {
                 beyond++;
+                if (!(request instanceof Acquire || request instanceof Release || request instanceof Revoke)) {
+                    realTime(place, invocation, request, answer.position(), answer.changed());
+                }
+                learn(answer.position(), place);
                 return;
             }
             judged++;
@@ -256,7 +281,7 @@ public final class Replay implements Checker {
         }
 
         private void learn(long position, int place) {
-            if (position > known && position <= log.end()) {
+            if (position > known) {
                 known = position;
                 knownFrom = place;
             }
@@ -295,21 +320,23 @@ public final class Replay implements Checker {
             Contradiction contradiction = execution.contradiction();
             if (contradiction != null) {
                 suspect(
-                        "wrong-answer",
-                        place,
-                        request + ", answered at position " + answer.position() + ": " + contradiction.words(),
-                        contradiction.key(),
-                        base);
+                                "wrong-answer",
+                                place,
+                                request + ", answered at position " + answer.position() + ": " + contradiction.words(),
+                                contradiction.key(),
+                                contradiction.revision())
+                        .withState(contradiction.scope());
             }
             for (Entry change : execution.changes()) {
                 if (change.lease() != 0 && leases.revokedBefore(change.lease(), invocation)) {
                     suspect(
-                            "lease-outlived",
-                            place,
-                            request + " was acknowledged at position " + answer.position() + " with lease "
-                                    + change.lease() + ", which had been revoked before it was sent",
-                            change.key(),
-                            answer.position());
+                                    "lease-outlived",
+                                    place,
+                                    request + " was acknowledged at position " + answer.position() + " with lease "
+                                            + change.lease() + ", which had been revoked before it was sent",
+                                    change.key(),
+                                    answer.position())
+                            .withLease(change.lease());
                 }
             }
             if (changed) {
@@ -327,14 +354,19 @@ public final class Replay implements Checker {
             if (position > before || (position == before && !changed)) {
                 return;
             }
-            suspects.add(new Suspect(
-                    changed ? "write-out-of-order" : "stale-read",
-                    place,
-                    request + " was answered at position " + position + ", but position " + before
-                            + " had been told before it was sent",
-                    List.of(sources.knownFrom(invocation)),
-                    changed ? null : changedKey(request, position),
-                    position));
+            Operation response = history.get(place);
+            Operation witness = history.get(sources.knownFrom(invocation));
+            suspect(
+                            changed ? "write-out-of-order" : "stale-read",
+                            place,
+                            (changed ? "Write out of order: " : "Stale read: ") + request + " by process "
+                                    + response.process()
+                                    + " returned revision " + position + Witnesses.time(response) + ", but process "
+                                    + witness.process() + " had received revision " + before + Witnesses.time(witness)
+                                    + ", before the request was sent",
+                            changed ? null : changedKey(request, position),
+                            position)
+                    .withResponse(sources.knownFrom(invocation), before);
         }
 
         /** The key by whose next change one sees that the read was old. */
@@ -364,14 +396,20 @@ public final class Replay implements Checker {
             }
             for (Entry waiting : log.range(Keys.prefix(request.name() + "/"), answer.position())) {
                 if (waiting.created() < own.created() && (!request.election() || stillHeld(waiting, place, answer))) {
-                    suspect(
-                            "lock-held-twice",
-                            place,
-                            request.f() + " of " + request.name() + " was won at position " + answer.position() + " by "
-                                    + own.key() + ", created at " + own.created() + ", while " + waiting.key()
-                                    + ", created at " + waiting.created() + ", still had it",
-                            waiting.key(),
-                            answer.position());
+                    Suspect twice = suspect(
+                                    "lock-held-twice",
+                                    place,
+                                    request.f() + " of " + request.name() + " was won at position " + answer.position()
+                                            + " by "
+                                            + own.key() + ", created at " + own.created() + ", while " + waiting.key()
+                                            + ", created at " + waiting.created() + ", still had it",
+                                    waiting.key(),
+                                    answer.position())
+                            .withRevision(own.created());
+                    long later = sources.firstWriteAfter(place);
+                    if (request.election() && later <= log.end()) {
+                        twice.withRevision(later);
+                    }
                     return;
                 }
             }
@@ -402,45 +440,10 @@ public final class Replay implements Checker {
             }
         }
 
-        private void suspect(String title, int place, String words, @Nullable String key, long position) {
-            suspects.add(new Suspect(title, place, words, List.of(), key, position));
-        }
-
-        private void tell(Suspect suspect) {
-            List<Operation> operations = new ArrayList<>();
-            both(suspect.place(), operations);
-            if (operations.isEmpty()) {
-                operations.add(log.excerpt(suspect.position() + 1));
-            }
-            suspect.others().forEach(other -> both(other, operations));
-            Map<String, @Nullable Object> details = new LinkedHashMap<>();
-            details.put("position", suspect.position());
-            if (suspect.key() != null) {
-                details.put("key", suspect.key());
-                maker(log.lastChange(suspect.key(), suspect.position()), suspect.place(), operations);
-                maker(log.nextChange(suspect.key(), suspect.position()), suspect.place(), operations);
-            }
-            findings.add(suspect.title(), suspect.words(), operations, details);
-        }
-
-        /** Adds the operation that made the change, when it is known and was sent before this place in the history. */
-        private void maker(@Nullable Entry change, int place, List<Operation> operations) {
-            int maker = change == null ? NOBODY : sources.maker(change.modified());
-            if (maker >= 0 && maker < place) {
-                both(maker, operations);
-            }
-        }
-
-        private void both(int place, List<Operation> operations) {
-            Operation operation = history.get(place);
-            if (operation.f().equals("changes")) {
-                return; // it may hold thousands of changes; what matters of them is added apart
-            }
-            operations.add(operation);
-            int other = history.pairOf(place);
-            if (other != History.NONE) {
-                operations.add(history.get(other));
-            }
+        private Suspect suspect(String title, int place, String words, @Nullable String key, long position) {
+            Suspect suspect = new Suspect(title, place, words, key, position);
+            suspects.add(suspect);
+            return suspect;
         }
 
         /** Which node did not tell its changes to the end, or null. */
@@ -468,7 +471,8 @@ public final class Replay implements Checker {
                 nothing =
                         "no watch received all changes from the beginning, so there is nothing to compare the answers with";
             } else if (beyond > 0) {
-                nothing = beyond + " answers lie behind position " + log.end() + ", up to which all changes are known";
+                nothing = beyond + " responses could be checked only in part, because no watch delivered revision "
+                        + (log.end() + 1);
                 details.put("beyond", beyond);
             } else if (judged == 0) {
                 nothing = "nothing was answered";
@@ -478,19 +482,4 @@ public final class Replay implements Checker {
             return findings.result(details, nothing, judged + " answers fit the log of " + log.end() + " positions");
         }
     }
-
-    /**
-     * Something that is wrong about an operation.
-     *
-     * @param place the operation's place in the history
-     * @param others places of operations that belong to the evidence
-     * @param key the key whose changes around the position matter, or null
-     */
-    record Suspect(
-            String title,
-            int place,
-            String words,
-            List<Integer> others,
-            @Nullable String key,
-            long position) {}
 }

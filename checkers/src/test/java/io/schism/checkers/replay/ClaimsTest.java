@@ -68,7 +68,9 @@ class ClaimsTest {
                         : before != null && said.group(3).startsWith(before.toString());
             })
             .add(
-                    REQUEST + " was answered at position (\\d+), but position (\\d+) had been told before it was sent",
+                    "(?:Stale read|Write out of order): " + REQUEST
+                            + " by process \\d+ returned revision (\\d+)(?: at \\S+ s)?,"
+                            + " but process \\d+ had received revision (\\d+)(?: at \\S+ s)?, before the request was sent",
                     (history, said) -> named(history, said)
                             .anyMatch(call -> history.calls().stream()
                                     .filter(Call::ok)

@@ -79,7 +79,7 @@ class EtcdReportTest {
             0 | 4 | k1,b,3,2          | INVALID | it was told that 1 keys were there, but it was 2
             0 | 4 | k1,a,2,1 k2,c,4,1 | INVALID | it was answered k1 = a
             0 | 4 | k1,b,3,1 k2,c,4,1 | INVALID | version 1
-            0 | 3 | k1,b,3,2          | INVALID | answered at position 3, but position 4 had been told
+            0 | 3 | k1,b,3,2          | INVALID | had received revision 4
             """)
     void holdsReadsAgainstAcknowledgedWritesWhereNobodyWatched(
             long at, long revision, String entries, Verdict expected, String reason) throws IOException {

@@ -112,7 +112,10 @@ class ReplayTest {
                 Verdict.INVALID,
                 "watch-disagrees",
                 WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"b\",4,\"z\",1,4],[\"a\",5]")),
-        WATCH_OF_ONE_KEY_MAKES_NO_LOG(Verdict.UNKNOWN, "", WRITES + watchOfA("").replace("\"from\":3", "\"from\":1")),
+        WATCH_OF_ONE_KEY_MAKES_NO_LOG(
+                Verdict.UNKNOWN,
+                "",
+                WRITES + watchOfA(X + "," + Y + ",[\"a\",5]").replace("\"from\":3", "\"from\":1")),
         TRANSACTION_ON_THE_STATE_BEFORE_IT(Verdict.VALID, "", """
                 0 invoke txn {"if":[["a","version","=",0]],"then":[["put",{"key":"a","value":"x"}],["get",{"key":"a"}]],"else":[["get",{"key":"a"}]]}
                 0 ok txn {"at":2,"succeeded":true,"answers":[{"at":2},{"count":1,"entries":[["a",2,"x",1,2]]}]}

@@ -67,7 +67,7 @@ class StoreWorkloadTest {
                 Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.PREVIOUS_VALUES_OLD));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("a watch of k", "was not told that before");
+        assertThat(result.reason()).contains("a watch of k", "without the previous value");
     }
 
     @Test

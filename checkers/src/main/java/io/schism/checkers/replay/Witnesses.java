@@ -1,0 +1,79 @@
+package io.schism.checkers.replay;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.StoreAnswer.Told;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The operations that let a reader verify one violation by hand. Every call is shown with its request and its
+ * response. A watch response can hold thousands of events, so it is cut down to the revisions that matter, and
+ * {@code omitted} counts the other events. Not thread-safe.
+ */
+final class Witnesses {
+    private final History history;
+
+    /** By index in the history: the revisions to keep if the operation is a watch response. */
+    private final SortedMap<Integer, Set<Long>> shown = new TreeMap<>();
+
+    Witnesses(History history) {
+        this.history = history;
+    }
+
+    /** Adds the call that has its invocation or completion at this index. */
+    Witnesses call(int index) {
+        shown.computeIfAbsent(index, each -> new HashSet<>());
+        if (history.pairOf(index) != History.NONE) {
+            shown.computeIfAbsent(history.pairOf(index), each -> new HashSet<>());
+        }
+        return this;
+    }
+
+    /** Adds the call that completed at this index; of a watch response, the events of this revision. */
+    Witnesses call(int completion, long revision) {
+        shown.computeIfAbsent(completion, each -> new HashSet<>()).add(revision);
+        return call(completion);
+    }
+
+    /** Returns the operations in history order. */
+    List<Operation> operations() {
+        List<Operation> operations = new ArrayList<>();
+        shown.forEach((index, revisions) -> operations.add(excerpt(index, revisions)));
+        return operations;
+    }
+
+    private Operation excerpt(int index, Set<Long> revisions) {
+        Operation whole = history.get(index);
+        if (whole.type() != Operation.Type.OK || !whole.f().equals("changes")) {
+            return whole;
+        }
+        StoreRequest request =
+                StoreRequest.of(whole.f(), history.get(history.pairOf(index)).value());
+        Told response = (Told) StoreAnswer.of(request, whole.value());
+        List<Entry> kept = response.changes().stream()
+                .filter(event -> revisions.contains(event.modified()))
+                .toList();
+        if (kept.size() == response.changes().size()) {
+            return whole;
+        }
+        List<Entry> previous = response.previous().stream()
+                .filter(old -> kept.stream().anyMatch(event -> event.key().equals(old.key())))
+                .toList();
+        Map<String, Object> value = new LinkedHashMap<>(new Told(response.position(), kept, previous).json());
+        value.put("omitted", (long) (response.changes().size() - kept.size()));
+        return whole.withKeyAndValue(whole.key(), value);
+    }
+
+    /** Returns {@code " at 4.124 s"}, or nothing if the operation has no timestamp. */
+    static String time(Operation operation) {
+        return operation.time() < 1_000_000 ? "" : String.format(Locale.ROOT, " at %.3f s", operation.time() / 1e9);
+    }
+}
