@@ -115,7 +115,7 @@ class CheckerLimitsTest {
                 new Saga(),
                 new Monotonic(Monotonic.Scope.REALTIME),
                 new LongFork(),
-                new Liveness(),
+                Liveness.asGuarantee(),
                 Availability.ofWhole(),
                 new Statistics());
         others.forEach(checker -> checkers.put(checker.name(), checker));

@@ -1,10 +1,10 @@
 package io.schism.workloads;
 
 import io.schism.checkers.Checker;
-import io.schism.checkers.availability.AnswersThroughout;
 import io.schism.checkers.availability.Availability;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.History;
+import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.stats.Statistics;
 import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Stores;
@@ -100,13 +100,13 @@ public interface Workload {
      */
     List<Checker> checkers(CheckerOptions options);
 
-    /** {@link #checkers} and those that every run gets: they count, and tell whether enough was answered. */
+    /** Returns {@link #checkers} and those that every run gets: statistics, availability and liveness. */
     default List<Checker> runCheckers(WorkloadOptions options, CheckerOptions given) {
         List<Checker> all = new ArrayList<>(checkers(given.withOwnRun(true)));
         all.add(new Statistics());
         all.add(new WhereRecorded(
                 operation -> operation.time() >= 0, Availability.ofNodes(options.nodeNames(), options.concurrency())));
-        all.add(new WhereRecorded(operation -> operation.time() >= 0, new AnswersThroughout()));
+        all.add(Liveness.ofRun());
         return List.copyOf(all);
     }
 }

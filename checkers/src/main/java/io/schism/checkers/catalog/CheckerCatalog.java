@@ -107,7 +107,7 @@ public final class CheckerCatalog {
         checkers.put("lease", new Entry(options -> new Lease(LEASE_SLACK)));
         checkers.put("election", new Entry(options -> new Election()));
         checkers.put("saga", new Entry(options -> new Saga()));
-        checkers.put("liveness", new Entry(options -> new Liveness()));
+        checkers.put("liveness", new Entry(options -> Liveness.asGuarantee()));
         return Collections.unmodifiableSortedMap(checkers);
     }
 

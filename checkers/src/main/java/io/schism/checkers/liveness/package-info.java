@@ -1,4 +1,4 @@
-/** Progress: {@link io.schism.checkers.liveness.Liveness} asks that operations succeed again once nothing is broken any more. */
+/** Liveness: {@link io.schism.checkers.liveness.Liveness} checks that every kind of operation keeps succeeding. */
 @NullMarked
 package io.schism.checkers.liveness;
 

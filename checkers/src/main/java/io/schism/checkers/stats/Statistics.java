@@ -10,7 +10,6 @@ import io.schism.checkers.history.OperationKind;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
@@ -18,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Counts every kind of operation by its outcome, with latency quantiles of what was {@code ok}. The totals and
  * the throughput exclude {@linkplain OperationKind#BOOKKEEPING bookkeeping}. Also lists the {@link UnexpectedErrors}.
  *
- * <p>A kind of which nothing was ever {@code ok} was not tested, and neither was a system that was never asked anything: both are
- * {@code unknown}, so that a run against a dead cluster does not pass. One pass; ignores the budget.
+ * <p>A history without operations is {@code unknown}. Whether enough of them succeeded is checked by {@link
+ * io.schism.checkers.liveness.Liveness}. One pass; ignores the budget.
  */
 public final class Statistics implements Checker {
     private static final String NAME = "statistics";
@@ -76,15 +75,6 @@ public final class Statistics implements Checker {
         details.put("all", all.details());
         details.put("byF", kinds);
         details.put("unexpectedErrors", errors.details());
-        String untested = byF.entrySet().stream()
-                .filter(entry -> entry.getValue().ok() == 0)
-                .map(entry ->
-                        "no " + entry.getKey() + " was ok (" + entry.getValue().fail() + " failed, "
-                                + entry.getValue().unknown() + " unknown)")
-                .collect(Collectors.joining(", "));
-        if (!untested.isEmpty()) {
-            return CheckResult.of(NAME, Verdict.UNKNOWN, untested + ", so that was not tested", details);
-        }
         String counted = operations + " operations: " + all.ok() + " ok, " + all.fail() + " failed, " + all.unknown()
                 + " unknown";
         return CheckResult.of(NAME, Verdict.VALID, counted, details);

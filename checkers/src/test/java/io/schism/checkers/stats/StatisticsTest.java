@@ -52,19 +52,6 @@ class StatisticsTest {
     }
 
     @Test
-    void reportsUnknownWhenAKindNeverSucceeded() {
-        // Given
-        call(0, "read", Type.OK, 1);
-        call(1, "cas", Type.FAIL, 1);
-        call(2, "cas", Type.INFO, 1);
-        // When
-        CheckResult result = check();
-        // Then
-        assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).isEqualTo("no cas was ok (1 failed, 1 unknown), so that was not tested");
-    }
-
-    @Test
     void reportsUnknownWhenNothingWasInvoked() {
         add(Operation.NEMESIS, "kill", Type.INFO, 1);
         assertThat(check().verdict()).isEqualTo(Verdict.UNKNOWN);

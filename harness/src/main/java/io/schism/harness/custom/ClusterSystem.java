@@ -1,6 +1,5 @@
 package io.schism.harness.custom;
 
-import io.schism.checkers.Checker;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.system.AbilitySession;
@@ -77,10 +76,5 @@ interface ClusterSystem extends TestedSystem {
             }
         };
         return new AbilitySession(closing, client);
-    }
-
-    @Override
-    default List<Checker> conclude() {
-        return List.of(new SuccessUnderFaults());
     }
 }

@@ -96,6 +96,11 @@ class CheckVerdictsTest {
     @CsvSource(delimiter = '|', textBlock = """
             --model register          | 0 write [0 4] -> [0 4]; 0 write [1 2] -> [1 2]; 0 read [0 nil] -> [0 4]        | operation 4, so the values hold keys; add --independent
             --model list-append       | 0 txn [0 [[:r 1 nil]]] -> [0 [[:r 1 nil]]]                                     | operation 0, so the values hold keys; add --independent
+            --budget 60s              | 0 add 10 -> 10; 0 add 11 -> 11; 1 read nil -> !                                | no read succeeded
+            --model set               | 0 add 10 -> 10; 1 read nil -> !                                                | no read succeeded
+            --model set               | 0 add 10 -> 10                                                                 | the history has no read
+            --model register          | 0 write 1 -> ?; 1 read nil -> nil                                              | no write succeeded
+            --workload register       | 0 write 1 -> !; 1 read nil -> nil                                              | no write succeeded
             --model register          | 0 write 1 -> !                                                                 | no operation succeeded
             --model list-append       | 0 txn [[:append 1 2]] -> [[:append 1 2]]; 0 txn [[:append 1 3]] -> [[:append 1 3]] | a longer history with reads is needed
             --workload counter        | 0 inc nil -> nil; 0 read nil -> 1                                              | operation 0 (invoke inc): what it changes is not known

@@ -56,7 +56,6 @@ class ClusterTestTest {
                 .seed(3)
                 .run();
 
-        // When only n1 was killed nothing could succeed meanwhile, and the run is unknown for that.
         assertThat(outcome.result().verdict())
                 .as(ClusterTest.explanation(outcome))
                 .isNotEqualTo(Verdict.INVALID);

@@ -194,7 +194,7 @@ class MaelstromRunTest {
                 run(1, "python3", program("if asked > 20: continue").toString(), "unique-ids");
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(outcome.result().reason()).contains("nothing was answered after");
+        assertThat(outcome.result().reason()).contains("no operation succeeded after");
     }
 
     @Test
@@ -271,7 +271,7 @@ class MaelstromRunTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "01-hub-n0, broadcast, 3, VALID, all 3 readers",
-        "02-dead-but-valid, lin-kv, 1, UNKNOWN, nothing was answered after",
+        "02-dead-but-valid, lin-kv, 1, UNKNOWN, no operation succeeded after",
         "04-error-13, broadcast, 1, VALID, IndexError: list index out of range",
         "05-slow-answers, echo, 1, VALID, repeat the request",
         "07-wrong-node-named, broadcast, 11, INVALID, at n10 lacks",

@@ -43,7 +43,7 @@ final class WholeRun {
                 .map(CheckResult::checker)
                 .toList();
         return !doubtful.isEmpty()
-                && List.of("statistics", "recovery", "availability", "answers").containsAll(doubtful)
+                && List.of("statistics", "recovery", "availability", "liveness").containsAll(doubtful)
                 && outcome.result().verdict() == Verdict.UNKNOWN;
     }
 

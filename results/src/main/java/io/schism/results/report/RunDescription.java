@@ -1,5 +1,6 @@
 package io.schism.results.report;
 
+import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
@@ -50,6 +51,10 @@ final class RunDescription {
         if (run.info().ended() == null) {
             sentences.add("The run has not ended, or it was killed. This report covers what was recorded so far.");
         }
+        Optional.ofNullable(run.result())
+                .flatMap(Liveness::coverageGap)
+                .map(RunDescription::sentence)
+                .ifPresent(sentences::add);
         run.notes().stream().map(RunDescription::sentence).forEach(sentences::add);
         return sentences;
     }

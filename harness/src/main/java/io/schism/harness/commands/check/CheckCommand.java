@@ -13,6 +13,7 @@ import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
+import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.model.NullRead;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Subcommand;
@@ -269,9 +270,8 @@ public final class CheckCommand extends Subcommand {
             millis[i] = (System.nanoTime() - start) / 1e6;
             worst = worst == null || result.verdict().compareTo(worst.verdict()) > 0 ? result : worst;
         }
-        if (requireNonNull(worst).verdict() == Verdict.INVALID
-                && initial == null
-                && !(task.source() instanceof RecordedRun)) {
+        worst = Liveness.require(requireNonNull(worst), recorded.history());
+        if (worst.verdict() == Verdict.INVALID && initial == null && !(task.source() instanceof RecordedRun)) {
             History history = recorded.history();
             EarlierValue.hint(value -> judge(options().withInitial(value), history), history, allowed)
                     .ifPresent(notes::add);

@@ -1,0 +1,187 @@
+package io.schism.checkers.liveness;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's invocation and its completion. Operations are classified by their conventional names; one with another
+ * name is neither a read nor a write.
+ *
+ * @param completion null if the operation never completed
+ * @param end the time of the completion, or else of the end of the history, in nanoseconds
+ */
+record Attempt(Operation invocation, @Nullable Operation completion, long end) {
+    /** Operations that observe data, besides those of {@link OperationKind#READ}. */
+    private static final Set<String> OTHER_READS = Set.of("contains", "dequeue", "drain");
+
+    private static final Set<String> BLIND_WRITES =
+            Set.of("write", "put", "add", "append", "enqueue", "send", "broadcast", "transfer");
+    private static final Set<String> OTHER_WRITES =
+            Set.of("cas", "create", "update", "delete", "remove", "add-and-get");
+
+    /** Operations that wait for another client by design, so that a timeout is no sign of an outage. */
+    private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "follow", "changes");
+
+    /** Errors that describe the data. {@code error 20} is Maelstrom's key-does-not-exist. */
+    private static final Set<String> ABSENT = Set.of("not-found", "compacted", "error 20");
+
+    /** Errors with which a reachable node rejects a request. */
+    private static final Set<String> REJECTED = Set.of("other", "refused", "invalid-request");
+
+    private static final int MAX_ERROR_LENGTH = 200;
+
+    /** Returns the attempts that were sent to a node, in order of completion. */
+    static List<Attempt> in(History history) {
+        long end =
+                history.operations().stream().mapToLong(Operation::time).max().orElse(0);
+        List<Attempt> attempts = new ArrayList<>();
+        List<Attempt> open = new ArrayList<>();
+        for (int i = 0; i < history.size(); i++) {
+            Operation operation = history.get(i);
+            if (!operation.ofClient() || operation.unasked()) {
+                continue;
+            }
+            int pair = history.pairOf(i);
+            if (operation.type() != Operation.Type.INVOKE) {
+                attempts.add(
+                        new Attempt(pair == History.NONE ? operation : history.get(pair), operation, operation.time()));
+            } else if (pair == History.NONE) {
+                open.add(new Attempt(operation, null, end));
+            }
+        }
+        attempts.addAll(open);
+        return attempts;
+    }
+
+    /** Describes the most frequent error of unsuccessful attempts, of which there must be at least one. */
+    static String describeErrors(Collection<Attempt> failures) {
+        Map<String, Integer> counts = new TreeMap<>();
+        failures.forEach(attempt -> counts.merge(attempt.error(), 1, Integer::sum));
+        Map.Entry<String, Integer> top = counts.entrySet().stream()
+                .max(Comparator.comparingInt(Map.Entry::getValue))
+                .orElseThrow();
+        String error = top.getKey().length() > MAX_ERROR_LENGTH
+                ? top.getKey().substring(0, MAX_ERROR_LENGTH) + "…"
+                : top.getKey();
+        return top.getValue() + " of " + failures.size() + (failures.size() == 1 ? " attempt " : " attempts ") + error;
+    }
+
+    private String error() {
+        if (completion == null) {
+            return "never completed";
+        }
+        if (completion.error() == null) {
+            return completion.type() == Operation.Type.FAIL ? "failed" : "had an indeterminate outcome";
+        }
+        return "ended with \"" + completion.error() + "\"";
+    }
+
+    long start() {
+        return invocation.time();
+    }
+
+    /** Returns the operation's name; read-only transactions are a kind of their own. */
+    String kind() {
+        return invocation.f().equals("txn") && OperationKind.of(invocation) == OperationKind.READ
+                ? "read-only txn"
+                : invocation.f();
+    }
+
+    boolean ok() {
+        return completion != null && completion.type() == Operation.Type.OK;
+    }
+
+    boolean indeterminate() {
+        return completion == null || completion.type() == Operation.Type.INFO;
+    }
+
+    /** Returns the values that a write tried to store. */
+    Stream<Object> written() {
+        return invocation.f().equals("cas") && invocation.value() instanceof List<?> pair && !pair.isEmpty()
+                ? scalars(pair.get(pair.size() - 1))
+                : values(invocation);
+    }
+
+    /** Returns the values and elements that a read returned. */
+    Stream<Object> returned() {
+        return completion == null ? Stream.empty() : values(completion);
+    }
+
+    private static Stream<Object> values(Operation operation) {
+        if (operation.f().equals("txn") && operation.value() instanceof List<?> steps) {
+            return steps.stream()
+                    .flatMap(step -> step instanceof List<?> parts && parts.size() == 3
+                            ? scalars(parts.get(2))
+                            : Stream.empty());
+        }
+        return scalars(operation.value());
+    }
+
+    private static Stream<Object> scalars(@Nullable Object value) {
+        return value instanceof List<?> list ? list.stream().flatMap(Attempt::scalars) : Stream.ofNullable(value);
+    }
+
+    boolean reads() {
+        return OperationKind.of(invocation) == OperationKind.READ
+                || OTHER_READS.contains(invocation.f())
+                || hasStep(true);
+    }
+
+    boolean writes() {
+        return BLIND_WRITES.contains(invocation.f()) || OTHER_WRITES.contains(invocation.f()) || hasStep(false);
+    }
+
+    boolean blocking() {
+        return BLOCKING.contains(invocation.f());
+    }
+
+    /** Returns whether this is a plain read, write or transaction, which no state of the data can fail for long. */
+    boolean basic() {
+        String f = invocation.f();
+        return f.equals("read") || f.equals("get") || f.equals("txn") || BLIND_WRITES.contains(f);
+    }
+
+    /** Returns whether a node processed the request, even if a precondition failed. */
+    boolean served() {
+        return ok() || (completion != null && !completion.unserved() && !REJECTED.contains(errorCode()));
+    }
+
+    /** Returns whether the outcome shows that this kind of operation works. */
+    boolean progressed() {
+        return ok() || (served() && (!basic() || ABSENT.contains(errorCode())));
+    }
+
+    /** Returns whether a node returned an error that neither a lost connection nor a lost leader explains. */
+    boolean rejected() {
+        return !progressed() && (served() || REJECTED.contains(errorCode()));
+    }
+
+    private String errorCode() {
+        return completion == null ? "" : String.valueOf(completion.error()).split(":", 2)[0];
+    }
+
+    /** Returns whether this is a transaction with a micro-operation that reads, or with one that writes. */
+    private boolean hasStep(boolean read) {
+        if (!invocation.f().equals("txn") || !(invocation.value() instanceof List<?> steps)) {
+            return false;
+        }
+        for (Object step : steps) {
+            if (step instanceof List<?> parts
+                    && !parts.isEmpty()
+                    && read == ("r".equals(parts.get(0)) || "read".equals(parts.get(0)))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,270 @@
+package io.schism.checkers.liveness;
+
+import io.schism.checkers.history.History;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Applies the rule of {@link Liveness} to one history. Each finding is the reason for a verdict. */
+final class Progress {
+    private static final Duration RECOVERY = Duration.ofSeconds(2);
+
+    /** Nodes that restart on a loaded machine can take this long to serve their first request. */
+    private static final Duration RESTART = Duration.ofSeconds(15);
+
+    /** Shorter stalls are ordinary latency. */
+    private static final long MIN_STALL = Duration.ofSeconds(1).toNanos();
+
+    /** The limit for a stall of all operations, and for one in which nodes reject requests. */
+    private static final long LIMIT = Duration.ofSeconds(3).toNanos();
+
+    /** The limit for one kind of operation. It is higher because local reads succeed throughout an election. */
+    private static final long KIND_LIMIT = Duration.ofSeconds(5).toNanos();
+
+    /** Fewer consecutive errors can be chance. */
+    private static final int MIN_ERRORS = 5;
+
+    /** The same for failures that may be conflicts or failed preconditions, which are common. */
+    private static final int MIN_FAILURES = 50;
+
+    /** A kind is rare if it has less than this share of all attempts. */
+    private static final double RARE = 0.05;
+
+    private final List<Attempt> attempts;
+    private final Map<String, List<Attempt>> byKind = new TreeMap<>();
+    private final boolean timed;
+    private final Timeline timeline;
+    private final Intervals faulty;
+    private final Intervals recovering;
+
+    Progress(History history) {
+        attempts = Attempt.in(history);
+        attempts.forEach(attempt -> byKind.computeIfAbsent(attempt.kind(), kind -> new ArrayList<>())
+                .add(attempt));
+        timed = attempts.stream().allMatch(attempt -> attempt.start() >= 0 && attempt.end() >= 0);
+        timeline = new Timeline(history, attempts);
+        faulty = timeline.excused(Duration.ZERO, Duration.ZERO);
+        recovering = timeline.excused(RESTART, RECOVERY);
+    }
+
+    boolean timed() {
+        return timed;
+    }
+
+    /** Returns the kinds that never succeeded, each with its attempts. */
+    Map<String, List<Attempt>> neverSucceeded() {
+        Map<String, List<Attempt>> never = new TreeMap<>(byKind);
+        never.values().removeIf(ofKind -> ofKind.stream().anyMatch(Attempt::ok));
+        return never;
+    }
+
+    /** Finds that no operation, no read, no write, or no operation of a frequent kind ever succeeded. */
+    Optional<String> noSuccess() {
+        if (attempts.isEmpty()) {
+            return Optional.of("no operation was invoked, so nothing was checked");
+        }
+        return noSuccess("operation", attempt -> true)
+                .or(() -> noSuccess("read", Attempt::reads))
+                .or(() -> noSuccess("write", Attempt::writes).filter(reason -> !indeterminateWriteWasRead()))
+                .or(() -> neverSucceeded().entrySet().stream()
+                        .filter(kind -> !rare(kind.getValue()) && triedEnough(kind.getValue()))
+                        .findFirst()
+                        .map(kind -> neverSucceeded(kind.getKey(), kind.getValue())));
+    }
+
+    /** Returns whether a kind was tried so often that its lack of a success is no chance. */
+    private boolean triedEnough(List<Attempt> ofKind) {
+        List<Attempt> calm = ofKind.stream()
+                .filter(attempt -> !recovering.contains(attempt.start()))
+                .toList();
+        return conclusive(calm)
+                && (calm.size() >= MIN_FAILURES || ofKind.stream().noneMatch(Attempt::progressed));
+    }
+
+    private Optional<String> noSuccess(String what, Predicate<Attempt> filter) {
+        List<Attempt> chosen = attempts.stream().filter(filter).toList();
+        return chosen.isEmpty() || chosen.stream().anyMatch(Attempt::ok)
+                ? Optional.empty()
+                : Optional.of(neverSucceeded(what, chosen));
+    }
+
+    private boolean indeterminateWriteWasRead() {
+        Set<Object> written = attempts.stream()
+                .filter(attempt -> attempt.writes() && attempt.indeterminate())
+                .flatMap(Attempt::written)
+                .collect(Collectors.toSet());
+        return attempts.stream()
+                .filter(attempt -> attempt.reads() && attempt.ok())
+                .flatMap(Attempt::returned)
+                .anyMatch(written::contains);
+    }
+
+    private static String neverSucceeded(String what, List<Attempt> failures) {
+        return "no " + what + " succeeded: " + Attempt.describeErrors(failures);
+    }
+
+    /** Finds that the history has only writes that return nothing, so that losing all of them would go unnoticed. */
+    Optional<String> nothingRead() {
+        boolean blind = attempts.stream()
+                .allMatch(attempt -> attempt.basic()
+                        && attempt.writes()
+                        && !attempt.reads()
+                        && (attempt.completion() == null
+                                || attempt.completion().value() == null
+                                || Objects.equals(
+                                        attempt.completion().value(),
+                                        attempt.invocation().value())));
+        return blind ? Optional.of("the history has no read, so lost writes would go unnoticed") : Optional.empty();
+    }
+
+    /** Finds that nothing succeeded from the first fault on, so that the faults' effects were never observed. */
+    Optional<String> noSuccessSinceFirstFault() {
+        OptionalLong fault = timeline.firstFault();
+        if (fault.isEmpty() || timeline.nextSuccess(fault.getAsLong()) != Long.MAX_VALUE) {
+            return Optional.empty();
+        }
+        List<Attempt> failures = attempts.stream()
+                .filter(attempt -> attempt.start() >= fault.getAsLong())
+                .toList();
+        return failures.size() < MIN_ERRORS
+                ? Optional.empty()
+                : Optional.of("no operation succeeded after the first fault at " + seconds(fault.getAsLong()) + ": "
+                        + Attempt.describeErrors(failures));
+    }
+
+    /** Finds that all operations stalled until the end, or for most of the time. */
+    Optional<String> totalStall() {
+        Intervals excused = timeline.excused(Duration.ZERO, RECOVERY);
+        List<Stall> stalls = totalStalls();
+        return stalls.stream()
+                .filter(stall -> stall.permanent() && stall.duration(excused) >= LIMIT)
+                .findFirst()
+                .map(stall -> describe("operation", stall))
+                .or(() -> mostOfTheTime("operation", stalls, excused, LIMIT));
+    }
+
+    /** Finds a kind of operation that stalled until the end. */
+    Optional<String> permanentStall() {
+        for (Map.Entry<String, List<Stall>> kind : stallsByKind().entrySet()) {
+            for (Stall stall : kind.getValue()) {
+                if (stall.permanent() && (unresponsive(stall) || rejecting(stall))) {
+                    return Optional.of(describe(kind.getKey(), stall));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Finds a kind of operation that stalled for most of the time. */
+    Optional<String> mostlyStalled() {
+        return stallsByKind().entrySet().stream()
+                .flatMap(kind -> mostOfTheTime(
+                        kind.getKey(),
+                        kind.getValue().stream().filter(this::conclusive).toList(),
+                        recovering,
+                        KIND_LIMIT)
+                        .stream())
+                .findFirst();
+    }
+
+    /** Returns the stalls that exceed the limit outside of faults and their grace periods, by what stalled. */
+    Map<String, List<Stall>> stallsLongerThan(Duration limit, Duration grace) {
+        Intervals excused = timeline.excused(Duration.ZERO, grace);
+        Predicate<Stall> tooLong = stall -> stall.duration(excused) > limit.toNanos();
+        List<Stall> total = totalStalls().stream().filter(tooLong).toList();
+        if (!total.isEmpty()) {
+            return Map.of("operation", total);
+        }
+        Map<String, List<Stall>> stalls = stallsByKind();
+        stalls.values()
+                .forEach(ofKind -> ofKind.removeIf(tooLong.and(this::conclusive).negate()));
+        return stalls;
+    }
+
+    private List<Stall> totalStalls() {
+        return timed ? Stall.in(attempts, Attempt::served) : List.of();
+    }
+
+    private Map<String, List<Stall>> stallsByKind() {
+        Map<String, List<Stall>> stalls = new TreeMap<>();
+        byKind.forEach((kind, ofKind) -> {
+            if (timed && !rare(ofKind)) {
+                stalls.put(kind, Stall.in(ofKind, Attempt::progressed));
+            }
+        });
+        return stalls;
+    }
+
+    private boolean rare(List<Attempt> ofKind) {
+        return !ofKind.get(0).basic() && ofKind.size() < RARE * attempts.size();
+    }
+
+    private boolean unresponsive(Stall stall) {
+        return stall.duration(recovering) >= KIND_LIMIT && conclusive(stall);
+    }
+
+    /**
+     * Returns whether nodes kept rejecting requests between faults while they served others. Such nodes have recovered,
+     * so frequent faults do not hide an exhausted quota, for example.
+     */
+    private boolean rejecting(Stall stall) {
+        List<Attempt> rejected =
+                stall.unexcused(faulty).stream().filter(Attempt::rejected).toList();
+        if (!conclusive(rejected)) {
+            return false;
+        }
+        long first = rejected.get(0).end();
+        long last = rejected.get(rejected.size() - 1).end();
+        return timeline.nextSuccess(first) < last
+                && (last - first >= KIND_LIMIT || recovering.uncovered(first, last) >= LIMIT);
+    }
+
+    private boolean conclusive(Stall stall) {
+        return conclusive(stall.unexcused(recovering));
+    }
+
+    /** Returns whether so many unsuccessful attempts rule out chance. */
+    private static boolean conclusive(List<Attempt> failures) {
+        List<Attempt> counted = failures.stream()
+                .filter(attempt -> !attempt.blocking() || attempt.rejected())
+                .toList();
+        return counted.size() >= MIN_FAILURES
+                || counted.stream().filter(attempt -> !attempt.served()).count() >= MIN_ERRORS;
+    }
+
+    private Optional<String> mostOfTheTime(String what, List<Stall> stalls, Intervals excused, long limit) {
+        List<Stall> counted = stalls.stream()
+                .filter(stall -> stall.duration(excused) >= MIN_STALL)
+                .toList();
+        long stalled =
+                counted.stream().mapToLong(stall -> stall.duration(excused)).sum();
+        if (stalled < limit || 2 * stalled <= timeline.busy()) {
+            return Optional.empty();
+        }
+        return Optional.of("no " + what + " succeeded for " + seconds(stalled) + " of " + seconds(timeline.busy())
+                + " while no fault was active: "
+                + Attempt.describeErrors(counted.stream()
+                        .flatMap(stall -> stall.failures().stream())
+                        .toList()));
+    }
+
+    static String describe(String what, Stall stall) {
+        String when = stall.permanent()
+                ? "after " + seconds(stall.from()) + ", although clients tried until " + seconds(stall.to())
+                : "from " + seconds(stall.from()) + " to " + seconds(stall.to());
+        return "no " + what + " succeeded " + when + ": " + Attempt.describeErrors(stall.failures());
+    }
+
+    private static String seconds(long nanos) {
+        return String.format(Locale.ROOT, "%.1f s", nanos / 1e9);
+    }
+}

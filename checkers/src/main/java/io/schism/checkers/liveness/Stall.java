@@ -1,0 +1,49 @@
+package io.schism.checkers.liveness;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Consecutive attempts without progress. Times are in nanoseconds.
+ *
+ * @param from the first of their invocations, but not before the last progress
+ * @param to the last of their completions
+ * @param failures the attempts; at least one
+ * @param permanent whether no progress followed
+ */
+record Stall(long from, long to, List<Attempt> failures, boolean permanent) {
+    /** Finds the stalls among attempts that are in order of completion. */
+    static List<Stall> in(List<Attempt> attempts, Predicate<Attempt> progress) {
+        List<Stall> stalls = new ArrayList<>();
+        long lastProgress = 0;
+        int first = 0;
+        for (int i = 0; i <= attempts.size(); i++) {
+            boolean atEnd = i == attempts.size();
+            if (!atEnd && !progress.test(attempts.get(i))) {
+                continue;
+            }
+            if (first < i) {
+                List<Attempt> failures = attempts.subList(first, i);
+                long invoked = failures.stream().mapToLong(Attempt::start).min().orElseThrow();
+                stalls.add(new Stall(
+                        Math.max(lastProgress, invoked), attempts.get(i - 1).end(), failures, atEnd));
+            }
+            first = i + 1;
+            lastProgress = atEnd ? lastProgress : attempts.get(i).end();
+        }
+        return stalls;
+    }
+
+    /** Returns the duration without the excused times. */
+    long duration(Intervals excused) {
+        return excused.uncovered(from, to);
+    }
+
+    /** Returns the attempts that were invoked during the stall, at a time that is not excused. */
+    List<Attempt> unexcused(Intervals excused) {
+        return failures.stream()
+                .filter(attempt -> attempt.start() >= from && !excused.contains(attempt.start()))
+                .toList();
+    }
+}
