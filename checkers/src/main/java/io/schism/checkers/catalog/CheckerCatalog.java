@@ -2,6 +2,7 @@ package io.schism.checkers.catalog;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.bank.Bank;
+import io.schism.checkers.bank.BankTotal;
 import io.schism.checkers.catalog.CheckerOptions.Name;
 import io.schism.checkers.counter.CounterBounds;
 import io.schism.checkers.election.Election;
@@ -95,9 +96,7 @@ public final class CheckerCatalog {
         checkers.put(
                 "counter-bounds",
                 new Entry(Set.of(Name.INITIAL), options -> new CounterBounds(initialInteger(options))));
-        checkers.put(
-                "bank",
-                new Entry(Name.OF_BANK, options -> new Bank(initialBalances(options), options.negativeBalances())));
+        checkers.put("bank", new Entry(Name.OF_BANK, CheckerCatalog::bank));
         checkers.put("long-fork", new Entry(options -> new LongFork()));
         checkers.put("monotonic", new Entry(options -> new Monotonic(Monotonic.Scope.REALTIME)));
         checkers.put("monotonic-session", new Entry(options -> new Monotonic(Monotonic.Scope.SESSION)));
@@ -169,13 +168,20 @@ public final class CheckerCatalog {
         throw new IllegalArgumentException("initial value (" + options.initial() + ") must be an integer");
     }
 
+    private static Checker bank(CheckerOptions options) {
+        return options.initial() instanceof Long total
+                ? new BankTotal(total, options.negativeBalances())
+                : new Bank(initialBalances(options), options.negativeBalances());
+    }
+
     private static Optional<Map<String, Long>> initialBalances(CheckerOptions options) {
         if (options.initial() == null) {
             return Optional.empty();
         }
         if (!(options.initial() instanceof Map<?, ?> map)) {
-            throw new IllegalArgumentException("initial value (" + options.initial()
-                    + ") must be a map from accounts to balances, such as {\"0\": 100, \"1\": 0}");
+            throw new IllegalArgumentException(
+                    "initial value (" + options.initial()
+                            + ") must be the total, such as 100, or a map from accounts to balances, such as {\"0\": 100, \"1\": 0}");
         }
         Map<String, Long> balances = new LinkedHashMap<>();
         map.forEach((account, balance) -> {

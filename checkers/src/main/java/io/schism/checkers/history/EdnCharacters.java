@@ -10,6 +10,7 @@ abstract class EdnCharacters {
     static final int END = -1;
 
     static final int LONGEST = 1 << 26;
+    static final String TOO_LONG = "longer than 67 million characters; is this a history?";
     static final String BRACKETS = "()[]{}";
 
     final String name;
@@ -91,7 +92,10 @@ abstract class EdnCharacters {
         while (true) {
             if (end == limit) {
                 int length = end - position;
-                if (length > LONGEST || !fill(position)) {
+                if (length >= LONGEST) {
+                    throw broken("a value is " + TOO_LONG);
+                }
+                if (!fill(position)) {
                     return length;
                 }
                 end = position + length;

@@ -60,7 +60,8 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** What is odd about the values that were read since this was last asked, or null. */
-    @Nullable String complaint() {
+    @Nullable
+    String complaint() {
         String given = complaint;
         complaint = null;
         return given;
@@ -112,7 +113,8 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** The next value; there must be one. */
-    @Nullable Object value() throws IOException {
+    @Nullable
+    Object value() throws IOException {
         if (++depth > DEEPEST) {
             throw broken("more than " + DEEPEST + " brackets are open; one is probably not closed");
         }
@@ -262,7 +264,8 @@ final class EdnParser extends EdnCharacters {
     }
 
     /** The value that belongs to this key of a map. */
-    @Nullable Object valueOf(String key) throws IOException {
+    @Nullable
+    Object valueOf(String key) throws IOException {
         if (peek() == '}') {
             throw broken("the map has the key " + MalformedHistoryException.shown(key) + " without a value; add one");
         }
@@ -276,7 +279,7 @@ final class EdnParser extends EdnCharacters {
             if (end == limit) {
                 int length = end - start;
                 position = start;
-                if (length > LONGEST || !fill(start)) {
+                if (length >= LONGEST || !fill(start)) {
                     throw broken("a text has no end; a quote is missing");
                 }
                 start = position;

@@ -11,7 +11,11 @@ enum Format {
     JSON,
     EDN,
     /** {@code history.txt}, or a log. */
-    TEXT;
+    TEXT,
+    /** JSON with the call and the return of an operation in one object. */
+    ROWS,
+    /** The text format of PolySI and Plume. */
+    PLUME;
 
     private static final int PEEK = 4096;
 
@@ -36,6 +40,14 @@ enum Format {
         String head = new String(in.readNBytes(PEEK), StandardCharsets.ISO_8859_1);
         in.reset();
         refuseOthers(name, head);
+        String firstLine = head.replaceFirst("^\u00ef\u00bb\u00bf", "")
+                .lines()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .findFirst()
+                .orElse("");
+        if (firstLine.strip().matches("[rw]\\(.*")) {
+            return PLUME;
+        }
         int depth = 0;
         for (int i = 0; i < head.length(); i++) {
             char character = head.charAt(i);
@@ -48,14 +60,15 @@ enum Format {
                     || (depth > 0 && character == ':')) {
                 return EDN;
             } else if (character == '"') {
-                return JSON;
+                return RowSource.begins(head) ? ROWS : JSON;
             } else if (character > ' ' && character < 127) {
                 break;
             }
         }
         String lower = name.toLowerCase(Locale.ROOT);
         boolean edn = lower.endsWith(".edn") || lower.endsWith(".edn.gz");
-        if (depth > 0 || head.isBlank()) {
+        // A log line may begin with a bracket too: [main] INFO …
+        if ((depth > 0 && !firstLine.matches("\\[\\w[^\\[\\]{}]*\\] +\\S.*")) || head.isBlank()) {
             return edn ? EDN : JSON;
         }
         return TEXT;

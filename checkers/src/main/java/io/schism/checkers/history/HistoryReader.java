@@ -2,6 +2,7 @@ package io.schism.checkers.history;
 
 import java.io.BufferedInputStream;
 import java.io.EOFException;
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -11,18 +12,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads histories: {@code .jsonl} (one operation a line), an array of the same objects (elle-cli's JSON), Jepsen's {@code .edn} (one vector
- * or list, or one map after another), {@code history.txt} and logs, each plain or gzipped. The first bytes and the name tell the format. Reading streams;
- * the file is never in memory as a whole. Stateless.
+ * or list, or one map after another), {@code history.txt} and logs, Porcupine's rows and the text format of PolySI,
+ * each plain or gzipped. The first bytes and the name determine the format. Lines are taken in their order unless the
+ * timestamps clearly contradict it (see {@link HistoryOptions.Order}). Stateless.
  *
  * <p>Fields are {@code index} (the place in the file where missing), {@code time} (-1 where missing), {@code process} (a number, a name, or
  * {@code nemesis}; where missing, a completion must fit one open operation), {@code type}, {@code f} ({@code txn} where missing and the value is a
@@ -46,65 +48,148 @@ public final class HistoryReader {
     }
 
     /**
-     * Reads a file.
+     * Reads a file that holds one run.
+     *
+     * @throws MalformedHistoryException when a line cannot be read, no client could have recorded it, or the file holds
+     *     several runs
+     */
+    public static RecordedHistory read(Path file, HistoryOptions options) throws IOException {
+        return only(file.toString(), readRuns(file, options));
+    }
+
+    /**
+     * Reads a stream that holds one run to its end, and leaves it open.
+     *
+     * @param name what the stream is called in messages; its ending helps to tell the format
+     * @throws MalformedHistoryException as {@link #read(Path, HistoryOptions)} does
+     */
+    public static RecordedHistory read(InputStream in, String name, HistoryOptions options) throws IOException {
+        return only(name, readRuns(in, name, options));
+    }
+
+    private static RecordedHistory only(String name, List<RecordedHistory> runs) {
+        if (runs.size() > 1) {
+            throw new MalformedHistoryException(name + " holds " + runs.size() + " runs; split it, or use readRuns");
+        }
+        return runs.get(0);
+    }
+
+    /**
+     * Reads the runs in a file: at least one, and more if it is a log of several tests or a concatenation of histories.
      *
      * @throws MalformedHistoryException when a line cannot be read, or no client could have recorded it
      */
-    public static RecordedHistory read(Path file, HistoryOptions options) throws IOException {
+    public static List<RecordedHistory> readRuns(Path file, HistoryOptions options) throws IOException {
+        String name = file.toString();
         Optional<List<Operation>> operations = Files.size(file) < LONG ? Optional.empty() : inBlocks(file, options);
         if (operations.isPresent()) {
-            return recorded(file.toString(), operations.get(), new Processes(), Optional.empty());
+            return recorded(name, Runs.split(operations.get(), false), new Processes(), null, options);
         }
-        try (InputStream in = Files.newInputStream(file)) {
-            return read(in, file.toString(), options);
+        // The stream of a channel fails on a pipe, such as <(zcat history.edn.gz), because it tries to seek.
+        try (InputStream in = Files.isRegularFile(file) ? Files.newInputStream(file) : new FileInputStream(name)) {
+            return readRuns(in, name, options);
         }
     }
 
     private static Optional<List<Operation>> inBlocks(Path file, HistoryOptions options) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return JsonBlocks.read(unzipped(new BufferedInputStream(in, BUFFER)), JsonBlocks.BLOCK, options);
+            InputStream plain = unzipped(new BufferedInputStream(in, BUFFER), file.toString());
+            return Format.of(file.toString(), plain) == Format.JSON
+                    ? JsonBlocks.read(plain, JsonBlocks.BLOCK, options)
+                    : Optional.empty();
         } catch (ZipException | EOFException damaged) {
-            return Optional.empty(); // whoever reads it one by one says so
+            return Optional.empty(); // The sequential reader reports it.
         }
     }
 
     /**
-     * Reads a stream to its end and leaves it open.
+     * Reads the runs in a stream to its end, and leaves it open.
      *
      * @param name what the stream is called in messages; its ending helps to tell the format
      * @throws MalformedHistoryException when a line cannot be read, or no client could have recorded it
      */
-    public static RecordedHistory read(InputStream in, String name, HistoryOptions options) throws IOException {
+    public static List<RecordedHistory> readRuns(InputStream in, String name, HistoryOptions options)
+            throws IOException {
         try {
-            InputStream plain = unzipped(new BufferedInputStream(in, BUFFER));
+            InputStream plain = unzipped(new BufferedInputStream(in, BUFFER), name);
             Processes processes = new Processes();
             OperationFields fields = new OperationFields(options.independentTuples(), processes);
+            Format format = Format.of(name, plain);
             OperationSource source =
-                    switch (Format.of(name, plain)) {
+                    switch (format) {
                         case JSON -> new JsonSource(name, plain, options, fields);
                         case EDN -> new EdnSource(name, text(plain), fields);
                         case TEXT -> new TextSource(name, text(plain), fields);
+                        case ROWS -> new RowSource(name, plain, options, processes);
+                        case PLUME -> new PlumeSource(name, text(plain), processes);
                     };
             List<Operation> operations = new ArrayList<>();
             ValueSharing sharing = new ValueSharing();
             for (Operation operation = source.next(); operation != null; operation = source.next()) {
                 operations.add(sharing.shared(operation));
             }
-            return recorded(name, operations, processes, source.dropped());
+            fields.timestamps().scale(operations);
+            // Rows are renamed while they are read, because the name decides how a row is interpreted.
+            HistoryOptions rest = format == Format.ROWS ? options.withRenames(Map.of()) : options;
+            return recorded(name, Runs.split(operations, format == Format.TEXT), processes, source, rest);
         } catch (ZipException | EOFException e) {
             throw new MalformedHistoryException(
                     name + ": the gzip data is damaged or cut off (" + e.getMessage() + "); copy the file again");
         }
     }
 
-    private static RecordedHistory recorded(
-            String name, List<Operation> operations, Processes processes, Optional<String> dropped) {
-        try {
-            History history = History.of(processes.settled(operations));
-            return new RecordedHistory(history, dropped, processes.notes());
-        } catch (MalformedHistoryException e) {
-            throw new MalformedHistoryException(name + ": " + e.getMessage());
+    private static List<RecordedHistory> recorded(
+            String name,
+            List<List<Operation>> runs,
+            Processes processes,
+            @Nullable OperationSource source,
+            HistoryOptions options) {
+        List<RecordedHistory> recorded = new ArrayList<>();
+        for (List<Operation> run : runs) {
+            Assumptions assumptions = new Assumptions();
+            String which = "run " + (recorded.size() + 1) + " of " + runs.size();
+            if (runs.size() > 1) {
+                assumptions.note(which + " in this file");
+            }
+            if (source != null) {
+                source.describe(assumptions);
+            }
+            if (!options.renames().isEmpty()) {
+                run.replaceAll(operation -> renamed(operation, options.renames()));
+            }
+            try {
+                History history = History.of(processes.settled(run, options.order(), assumptions));
+                recorded.add(assumptions.about(history, source == null ? Optional.empty() : source.dropped()));
+            } catch (MalformedHistoryException e) {
+                throw new MalformedHistoryException(
+                        name + ": " + (runs.size() > 1 ? which + ": " : "") + e.getMessage());
+            }
         }
+        return recorded;
+    }
+
+    private static Operation renamed(Operation operation, Map<String, String> renames) {
+        if (operation.process() == Operation.NEMESIS) {
+            return operation;
+        }
+        Object value = operation.value();
+        if (value instanceof List<?> steps && OperationFields.transaction(steps)) {
+            value = steps.stream()
+                    .map(step -> (List<?>) step)
+                    .map(step -> renames.containsKey(String.valueOf(step.get(0)))
+                            ? Arrays.asList(renames.get(String.valueOf(step.get(0))), step.get(1), step.get(2))
+                            : step)
+                    .toList();
+        }
+        return new Operation(
+                operation.index(),
+                operation.time(),
+                operation.process(),
+                operation.type(),
+                renames.getOrDefault(operation.f(), operation.f()),
+                operation.key(),
+                value,
+                operation.error());
     }
 
     /** As UTF-8, or as UTF-16 where the file begins with that mark, as PowerShell writes it. */
@@ -123,11 +208,11 @@ public final class HistoryReader {
                         .replaceWith(String.valueOf(EdnParser.NO_UTF8)));
     }
 
-    private static InputStream unzipped(BufferedInputStream in) throws IOException {
+    private static InputStream unzipped(BufferedInputStream in, String name) throws IOException {
         in.mark(2);
         boolean zipped = in.read() == 0x1f && in.read() == 0x8b;
         in.reset();
-        return zipped ? new BufferedInputStream(new GZIPInputStream(in, BUFFER), BUFFER) : in;
+        return zipped ? new BufferedInputStream(new BoundedGzipStream(in, name), BUFFER) : in;
     }
 
     /**
@@ -169,9 +254,13 @@ public final class HistoryReader {
          *
          * @throws MalformedHistoryException when it cannot be read; the message names file, line and column
          */
-        @Nullable Operation next() throws IOException;
+        @Nullable
+        Operation next() throws IOException;
 
         /** What was left out at the torn end of the file; complete once {@link #next} answered null. */
         Optional<String> dropped();
+
+        /** Adds what the format implies and what was assumed; complete once {@link #next} returned null. */
+        default void describe(Assumptions assumptions) {}
     }
 }

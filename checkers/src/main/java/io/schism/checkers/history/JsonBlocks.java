@@ -133,6 +133,9 @@ final class JsonBlocks {
                 operations.add(sharing.shared(operation));
             }
         }
+        if (fields.timestamps().hasFractions()) {
+            throw new MalformedHistoryException("timestamps that must be scaled across all blocks");
+        }
         return operations;
     }
 

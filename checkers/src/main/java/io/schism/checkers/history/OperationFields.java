@@ -18,10 +18,12 @@ final class OperationFields {
 
     private final boolean independentTuples;
     private final Processes processes;
+    private final Timestamps timestamps = new Timestamps();
 
     private int seen;
     private long index;
     private long time;
+    private @Nullable Object inexactTime;
     private int process;
     private Operation.@Nullable Type type;
     private @Nullable String f;
@@ -37,11 +39,17 @@ final class OperationFields {
         this.processes = processes;
     }
 
+    /** Returns the fractions of the timestamps that were read so far. */
+    Timestamps timestamps() {
+        return timestamps;
+    }
+
     /** Forgets the line before. */
     void clear() {
         seen = 0;
         index = 0;
         time = -1;
+        inexactTime = null;
         process = Processes.MISSING;
         type = null;
         f = null;
@@ -118,7 +126,10 @@ final class OperationFields {
             return;
         }
         switch (name) {
-            case "time" -> time = given instanceof Double number ? Math.max(-1, number.longValue()) : -1;
+            case "time" -> {
+                time = Timestamps.whole(given);
+                inexactTime = given;
+            }
             case "process" -> {
                 once(2, name);
                 if (given instanceof String || given instanceof Double) {
@@ -156,6 +167,9 @@ final class OperationFields {
     /** The operation; its index is {@code position} where the line has none. */
     Operation operation(long position) {
         long place = has(0) ? index : position;
+        if (inexactTime != null) {
+            timestamps.keepFraction(position, inexactTime);
+        }
         if (process == Operation.NEMESIS || (Processes.unusual(process) && type == Operation.Type.INFO && f != null)) {
             if (process != Operation.NEMESIS && independentTuples && !has(5)) {
                 split(place); // it may be a client's

@@ -33,8 +33,6 @@ final class Processes {
     /** The number that stands for each name, from -2 downwards. */
     private final Map<String, Integer> names = new HashMap<>();
 
-    private final List<String> notes = new ArrayList<>();
-
     /** What stands for the process of this name: a number that was written as text, {@link Operation#NEMESIS}, or a negative one. */
     int named(Object given) {
         String name = given instanceof Double number && number == Math.rint(number)
@@ -54,17 +52,12 @@ final class Processes {
         return process < Operation.NEMESIS;
     }
 
-    /** What had to be assumed, each as one sentence; complete after {@link #settled}. */
-    List<String> notes() {
-        return notes;
-    }
-
     /**
-     * The operations of the whole file, each with its process and every completion with an invocation.
+     * Returns the operations of a run in the order of events, each with a process, every completion with an invocation.
      *
      * @throws MalformedHistoryException when it cannot be told which operation was completed
      */
-    List<Operation> settled(List<Operation> operations) {
+    List<Operation> settled(List<Operation> operations, HistoryOptions.Order order, Assumptions assumptions) {
         boolean unusual = false;
         boolean invoked = false;
         boolean completed = false;
@@ -81,7 +74,12 @@ final class Processes {
         if (unusual) {
             all = numbered(all, highest + 1, invoked);
         }
-        return completed && !invoked ? invoked(all) : all;
+        if (completed && !invoked) {
+            assumptions.note(
+                    "the file has no invocations, so the order of operations of different processes was not judged");
+            return invoked(all);
+        }
+        return TimeOrder.apply(all, order, assumptions);
     }
 
     // ---- processes
@@ -194,8 +192,7 @@ final class Processes {
     // ---- invocations
 
     /** Puts each invocation as early as its process allows. */
-    private List<Operation> invoked(List<Operation> completions) {
-        notes.add("the file has no invocations, so the order of operations of different processes was not judged");
+    private static List<Operation> invoked(List<Operation> completions) {
         Map<Integer, Deque<Operation>> ahead = new LinkedHashMap<>();
         for (Operation completion : completions) {
             if (completion.ofClient()) {

@@ -3,18 +3,34 @@ package io.schism.checkers.history;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A history as it was read from a file.
  *
  * @param history the operations
  * @param dropped what was left out because the file's end is torn, as half a sentence; empty when nothing was
- * @param notes what had to be assumed because the file does not tell it, each as one sentence
+ * @param notes what had to be assumed because the file does not say it, each as one sentence
+ * @param ambiguity why the history may not be what the file means, with a hint; if present, the verdict is unknown
+ * @param initial the initial value of every key according to the file's format, or null
+ * @param realTime false if the format records no order between operations of different processes
  */
-public record RecordedHistory(History history, Optional<String> dropped, List<String> notes) {
+public record RecordedHistory(
+        History history,
+        Optional<String> dropped,
+        List<String> notes,
+        Optional<String> ambiguity,
+        @Nullable Object initial,
+        boolean realTime) {
     public RecordedHistory {
         Objects.requireNonNull(history, "history");
         Objects.requireNonNull(dropped, "dropped");
+        Objects.requireNonNull(ambiguity, "ambiguity");
         notes = List.copyOf(notes);
+    }
+
+    /** Creates an unambiguous history in real-time order, whose format implies no initial value. */
+    public RecordedHistory(History history, Optional<String> dropped, List<String> notes) {
+        this(history, dropped, notes, Optional.empty(), null, true);
     }
 }

@@ -1,7 +1,6 @@
 package io.schism.checkers.history;
 
 import io.schism.checkers.history.HistoryReader.OperationSource;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.Optional;
@@ -10,8 +9,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations as lines of text: process, type, f, value and perhaps an error, with tabs or blanks between them. So Jepsen writes {@code history.txt}, and
- * behind its usual words the log of a run. Other lines are left aside.
+ * Reads operations from lines of text: process, type, f, value and an optional error, separated by tabs or spaces. This
+ * is Jepsen's {@code history.txt} and, after the logger's prefix, its log. Other lines are skipped.
+ *
+ * <p>In a log, a run ends where its analysis begins, and the operations that the analysis quotes are skipped. The index
+ * restarts at 0 with each further run.
  */
 final class TextSource implements OperationSource {
     private static final Pattern OPERATION =
@@ -20,16 +22,28 @@ final class TextSource implements OperationSource {
     /** Begins as an operation does. */
     private static final Pattern MEANT = Pattern.compile("^(\\d+|:\\S+)\\s+:?(\\S+)\\s+:.*");
 
+    private static final Pattern RUN_ENDS = Pattern.compile(
+            "jepsen\\.core\\W+(Run complete|Analyzing|Analysis complete)|^\\W*(Analyzing|Not linearizable|Analysis invalid"
+                    + "|Everything looks good)|Linearizable prefix|^\\W*:valid\\? ");
+    private static final Pattern RUN_BEGINS = Pattern.compile("jepsen\\.core\\W+Running test");
+    private static final Pattern WORKER_STARTS = Pattern.compile("Worker \\d+ starting");
+
+    /** The loggers through which Jepsen reports operations as they happen. */
+    private static final Pattern LIVE = Pattern.compile("jepsen\\.(util|print)\\b|jepsen (worker|nemesis)");
+
     private final String name;
-    private final BufferedReader in;
+    private final Lines in;
     private final EdnParser parser;
     private final OperationFields fields;
     private long line;
     private long position;
+    private boolean any;
+    private boolean inAnalysis;
+    private long quoted;
 
     TextSource(String name, Reader in, OperationFields fields) {
         this.name = name;
-        this.in = new BufferedReader(in, 1 << 16);
+        this.in = new Lines(name, in);
         this.parser = new EdnParser(name, in);
         this.fields = fields;
     }
@@ -41,24 +55,56 @@ final class TextSource implements OperationSource {
 
     @Override
     public @Nullable Operation next() throws IOException {
-        for (String text = in.readLine(); text != null; text = in.readLine()) {
-            line++;
-            Matcher found = OPERATION.matcher(line == 1 && text.startsWith("\uFEFF") ? text.substring(1) : text);
-            if (found.find()) {
-                return operation(found);
+        for (String text = in.next(); text != null; text = in.next()) {
+            line = in.number();
+            Matcher operation = OPERATION.matcher(text);
+            if (!operation.find()) {
+                otherLine(text);
+            } else if (inAnalysis
+                    && !LIVE.matcher(text).region(0, operation.start()).find()) {
+                quoted++;
+            } else {
+                if (inAnalysis) {
+                    beginRun();
+                }
+                any = true;
+                return operation(operation);
             }
+        }
+        if (!any && line > 0) {
+            throw new MalformedHistoryException(
+                    name
+                            + " holds no operation; a history has one a line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}");
+        }
+        return null;
+    }
+
+    private void otherLine(String text) {
+        if (RUN_BEGINS.matcher(text).find()
+                || (inAnalysis && WORKER_STARTS.matcher(text).find())) {
+            beginRun();
+        } else if (position > 0 && RUN_ENDS.matcher(text).find()) {
+            inAnalysis = true;
+        } else if (!inAnalysis) {
             Matcher meant = MEANT.matcher(text);
             if (meant.matches()) {
                 throw MalformedHistoryException.at(
                         name, line, 1, "type (" + meant.group(2) + ") must be one of :invoke, :ok, :fail, :info");
             }
         }
-        if (position == 0 && line > 0) {
-            throw new MalformedHistoryException(
-                    name
-                            + " holds no operation; a history has one a line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}");
+    }
+
+    private void beginRun() {
+        inAnalysis = false;
+        position = 0;
+    }
+
+    @Override
+    public void describe(Assumptions assumptions) {
+        if (quoted > 0) {
+            assumptions.note("skipped " + quoted + (quoted == 1 ? " line" : " lines")
+                    + " in which the log's analysis quotes operations");
         }
-        return null;
     }
 
     private Operation operation(Matcher found) throws IOException {

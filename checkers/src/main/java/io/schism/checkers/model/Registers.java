@@ -97,6 +97,7 @@ final class Registers {
      * <tr><td>{@code get} (also {@code read})</td><td>ignored</td><td>the value</td><td>legal when the key holds the value; null is a missing
      *     key (see {@link NullRead})</td></tr>
      * <tr><td>{@code put} (also {@code write})</td><td>the value</td><td>ignored</td><td>always legal; the key holds the value</td></tr>
+     * <tr><td>{@code delete}</td><td>ignored</td><td>ignored</td><td>always legal; the key is missing</td></tr>
      * <tr><td>{@code append}</td><td>a string</td><td>ignored</td><td>always legal; the string is put behind the present value, a missing value
      *     counting as the empty string</td></tr>
      * <tr><td>{@code cas}</td><td>{@code [old, new]}</td><td>ignored</td><td>legal when the key holds {@code old}; then it holds {@code
@@ -122,9 +123,10 @@ final class Registers {
             return switch (call.f()) {
                 case "get", "read" -> call.silent(call.result()) ? null : new RegisterAction.Read(call.result());
                 case "put", "write" -> new RegisterAction.Write(call.argument());
+                case "delete" -> new RegisterAction.Write(null);
                 case "append" -> append(call);
                 case "cas" -> compareAndSet(this, call);
-                default -> throw call.unknownTo(this, "get, put, append and cas");
+                default -> throw call.unknownTo(this, "get, put, delete, append and cas");
             };
         }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Operations: {@code enqueue} with an element (any value but null); {@code dequeue}, {@code ok} with the element, or with null for
  * <em>empty</em> (a {@code fail} with the error {@code "empty"} says the same); {@code drain}, {@code ok} with the list of what was taken until
- * the queue was empty (null for nothing). Each key is a queue of its own. Anomalies:
+ * the queue was empty (null for nothing). Unless the elements are lists, a {@code dequeue} may return a list: a batch.
+ * Each key is a queue of its own. Anomalies:
  * <ul>
  *   <li>{@code lost}: enqueued {@code ok} before the last observation of an empty queue began, and never dequeued;
  *   <li>{@code duplicated}: dequeued more often than anybody tried to enqueue it;
@@ -108,12 +109,15 @@ public final class TotalQueue implements Checker {
         private final Map<Object, Entry> entries = new LinkedHashMap<>();
         private long unknownTakers;
         private boolean unknownDrain;
+        private boolean listElements;
+        private boolean batches;
         private int emptySeenFrom = History.NONE;
         private long dequeued;
 
         Account(History history, List<Object> initial, Findings findings) {
             this.history = history;
             this.findings = findings;
+            this.listElements = initial.stream().anyMatch(List.class::isInstance);
             initial.forEach(element -> entries.computeIfAbsent(element, value -> new Entry()).initially++);
         }
 
@@ -145,6 +149,7 @@ public final class TotalQueue implements Checker {
                 findings.undecidable(operation, "an enqueue needs an element");
                 return;
             }
+            listElements |= operation.value() instanceof List<?>;
             if (outcome(position) != Operation.Type.FAIL) {
                 entries.computeIfAbsent(operation.value(), value -> new Entry())
                         .enqueued
@@ -164,7 +169,13 @@ public final class TotalQueue implements Checker {
                 unknownTakers += outcome == null || outcome == Operation.Type.INFO ? 1 : 0;
                 return;
             }
-            if (type == Operation.Type.OK && operation.value() != null) {
+            if (type == Operation.Type.OK && operation.value() instanceof List<?> batch && !listElements) {
+                batches = true;
+                batch.forEach(element -> out(element, position));
+                if (batch.isEmpty()) {
+                    emptySeen(position);
+                }
+            } else if (type == Operation.Type.OK && operation.value() != null) {
                 out(operation.value(), position);
             } else if (type == Operation.Type.OK
                     || (type == Operation.Type.FAIL && "empty".equals(operation.error()))) {
@@ -212,6 +223,7 @@ public final class TotalQueue implements Checker {
         /** Compares in and out, once all operations were taken. */
         void settle(Totals totals) {
             totals.dequeued += dequeued;
+            unknownDrain |= batches && unknownTakers > 0; // An indeterminate batch may hold any number of elements.
             List<Runnable> losses = new ArrayList<>();
             entries.forEach((element, entry) -> {
                 long acknowledged = entry.initially

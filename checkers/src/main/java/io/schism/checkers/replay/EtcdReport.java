@@ -51,7 +51,8 @@ public final class EtcdReport {
     /** Whether a file that begins so belongs to a report. */
     public static boolean begins(String head) {
         return head.matches(
-                "(?s)\\s*\\{\\s*\"(Client(Id|ID)\"\\s*:\\s*\\d+\\s*,\\s*\"Input|Request\"\\s*:\\s*\\{\\s*\"Key)\".*");
+                "(?s)\\s*\\{\\s*\"(Client(Id|ID)\"\\s*:\\s*\\d+\\s*,\\s*\"Input\"\\s*:\\s*\\{\\s*\"Type"
+                        + "(?!\"\\s*:\\s*(?i:\\d|\"(get|put|append|read|write|delete|cas)\"))|Request\"\\s*:\\s*\\{\\s*\"Key)\".*");
     }
 
     /**

@@ -32,6 +32,9 @@ record Stream(
         if (!(completion.value() instanceof Map<?, ?> map)) {
             return null;
         }
+        if (!map.containsKey("responses") && !map.containsKey("from") && !map.containsKey("prefix")) {
+            return null;
+        }
         List<Response> responses = new ArrayList<>();
         if (map.get("responses") instanceof List<?> list) {
             for (Object one : list) {

@@ -88,7 +88,10 @@ public final class Watch implements Checker {
             if (stream != null) {
                 streams.add(stream);
             } else if (operation.type() == Operation.Type.OK) {
-                findings.unfit(operation, "its value is not a watch with well-formed responses");
+                findings.unfit(
+                        operation,
+                        "its value is not a watch with well-formed responses; convert it to"
+                                + " {key, from, responses: [{revision, events: [{type, key, value, revision}]}]}");
             }
         }
         return streams;

@@ -2,6 +2,7 @@ package io.schism.harness.commands;
 
 import io.schism.harness.commands.check.CheckCommand;
 import io.schism.harness.commands.console.ExitCode;
+import io.schism.harness.commands.console.SafeWriter;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.commands.simulate.SimulateCommand;
 import io.schism.harness.commands.tune.TuneCommand;
@@ -153,7 +154,7 @@ public final class Main implements Runnable {
 
     /** A thread of a library that dies, for example during clean-up when Docker is already gone, prints one line. */
     private static void unhandled(Thread thread, Throwable e) {
-        System.err.println("schism: " + thread.getName() + " ended with " + e);
+        System.err.println(SafeWriter.escape("schism: " + thread.getName() + " ended with " + e));
         if (System.getenv(TRACE) != null) {
             e.printStackTrace();
         }
@@ -192,7 +193,7 @@ public final class Main implements Runnable {
             String[] lines = String.valueOf(e.getMessage()).split("\\R", 2);
             complain(line.getErr(), lines[0]);
             if (lines.length > 1) {
-                line.getErr().println(lines[1].indent(2).stripTrailing());
+                line.getErr().println(SafeWriter.escape(lines[1].indent(2).stripTrailing()));
                 line.getErr().flush();
             }
             return ExitCode.HARNESS.number();
@@ -212,7 +213,7 @@ public final class Main implements Runnable {
     }
 
     private static void complain(PrintWriter err, String message) {
-        err.println("schism: " + message.replaceAll("\\s*\\R\\s*", " "));
+        err.println("schism: " + SafeWriter.escape(message.replaceAll("\\s*\\R\\s*", " ")));
         err.flush();
     }
 

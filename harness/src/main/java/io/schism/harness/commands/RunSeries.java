@@ -6,6 +6,7 @@ import io.schism.harness.bugs.Recognition;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.ProgressLine;
+import io.schism.harness.commands.console.SafeWriter;
 import io.schism.harness.commands.console.Terminal;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.run.RunConfiguration;
@@ -78,7 +79,9 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
                 worst = worst == null || verdict(outcome).compareTo(verdict(worst)) >= 0 ? outcome : worst;
             }
             RunOutcome shown = Objects.requireNonNull(worst, "most is positive");
-            out.print(json ? "" : summary(shown));
+            if (!json) {
+                printSummary(shown);
+            }
             out.flush();
             if (made < most && verdict(shown) != Verdict.INVALID) {
                 err.println("schism: stopped after " + made + " of " + most + " runs, so the result is unknown");
@@ -137,9 +140,12 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
                 + reason;
     }
 
-    private static String summary(RunOutcome outcome) {
-        return "\n" + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), Terminal.OUT.hasColours())
-                + known(explanation(outcome)) + suggestion(outcome.record().info());
+    private void printSummary(RunOutcome outcome) {
+        // The summary has colors of its own and sanitizes what it quotes.
+        SafeWriter.printTrusted(
+                out,
+                "\n" + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), Terminal.OUT.hasColours()));
+        out.print(known(explanation(outcome)) + suggestion(outcome.record().info()));
     }
 
     private static Explanation explanation(RunOutcome outcome) {

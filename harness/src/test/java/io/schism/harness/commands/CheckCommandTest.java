@@ -52,7 +52,7 @@ class CheckCommandTest {
         CommandRun run = CommandRun.of("check", good, "--workload", "unique-ids");
 
         assertThat(run.exit()).isZero();
-        assertThat(run.out()).matches("valid \\d+\\.\\d{3} \\Q" + good + "\\E\\R");
+        assertThat(run.out()).matches("valid  [\\d.]+ m?s  \\Q" + good + "\\E\\R");
         assertThat(run.err()).isEmpty();
     }
 

@@ -103,13 +103,13 @@ class CheckVerdictsTest {
             --workload register       | 0 write 1 -> !; 1 read nil -> nil                                              | no write succeeded
             --model register          | 0 write 1 -> !                                                                 | no operation succeeded
             --model list-append       | 0 txn [[:append 1 2]] -> [[:append 1 2]]; 0 txn [[:append 1 3]] -> [[:append 1 3]] | a longer history with reads is needed
-            --workload counter        | 0 inc nil -> nil; 0 read nil -> 1                                              | operation 0 (invoke inc): what it changes is not known
-            --model set-full          | 0 add 1 -> 1; 0 remove 1 -> 1; 0 read nil -> []                                | operation 2 (invoke remove): what it changes is not known
-            --model final-set         | 0 add 1 -> 1; 0 remove 1 -> 1; 0 read nil -> []                                | operation 2 (invoke remove): what it changes is not known
+            --workload counter        | 0 inc nil -> nil; 0 read nil -> 1                                              | inc is not an operation of
+            --model set-full          | 0 add 1 -> 1; 0 remove 1 -> 1; 0 read nil -> []                                | remove is not an operation of
+            --model final-set         | 0 add 1 -> 1; 0 remove 1 -> 1; 0 read nil -> []                                | remove is not an operation of
             --model set-full          | 0 add nil -> 7; 0 read nil -> [7]                                              | operation 0 (invoke add): an add needs an element
             --model final-set         | 0 add nil -> 7; 0 read nil -> [7]                                              | operation 0 (invoke add): an add needs an element
-            --model total-queue       | 0 enqueue 1 -> 1; 0 purge nil -> nil; 0 dequeue nil -> nil                     | operation 2 (invoke purge): what it changes is not known
-            --model bank              | 0 read nil -> {0 5}; 0 deposit {:to 0} -> nil; 0 read nil -> {0 6}             | operation 2 (invoke deposit): what it changes is not known
+            --model total-queue       | 0 enqueue 1 -> 1; 0 purge nil -> nil; 0 dequeue nil -> nil                     | purge is not an operation of
+            --model bank              | 0 read nil -> {0 5}; 0 deposit {:to 0} -> nil; 0 read nil -> {0 6}             | deposit is not an operation of
             --model rw-register --independent | 0 txn [[:w 1 2] [:w 2 2]] -> [[:w 1 2] [:w 2 2]]                       | operation 0 (txn) has the value
             --model cas-register --independent | 0 write [:a 1] -> [:a 1]; 0 cas [1 2 3 4] -> [1 2 3 4]                | operation 2 (cas) has the value [1, 2, 3, 4], which is no pair
             """)

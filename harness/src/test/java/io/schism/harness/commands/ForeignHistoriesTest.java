@@ -95,10 +95,10 @@ class ForeignHistoriesTest {
     void asksWhenTheOperationsSpeakOfNothing() throws IOException {
         CommandRun run = CommandRun.of("check", file("h.edn", operations("0 invoke dance", "0 ok dance")));
 
-        assertThat(run.exit()).isEqualTo(64);
-        assertThat(run.err())
-                .contains("give --model or --workload with one of ")
-                .hasLineCount(1);
+        assertThat(run.exit()).isEqualTo(2);
+        assertThat(run.out())
+                .contains("give --model or --workload", "--rename dance=NAME")
+                .hasLineCount(2);
     }
 
     @ParameterizedTest
@@ -120,7 +120,7 @@ class ForeignHistoriesTest {
         try {
             System.setIn(new ByteArrayInputStream(REGISTER.getBytes(StandardCharsets.UTF_8)));
 
-            assertThat(CommandRun.of("check", "-", "--model", "register").out()).matches("valid \\S+ -\\R");
+            assertThat(CommandRun.of("check", "-", "--model", "register").out()).matches("valid  [\\d.]+ m?s  -\\R");
         } finally {
             System.setIn(before);
         }

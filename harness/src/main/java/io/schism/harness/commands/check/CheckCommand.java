@@ -1,35 +1,30 @@
 package io.schism.harness.commands.check;
 
-import static java.util.Objects.requireNonNull;
-
 import io.schism.checkers.Budget;
-import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.catalog.CheckerOptions;
-import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationJson;
 import io.schism.checkers.history.RecordedHistory;
-import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.model.NullRead;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
-import io.schism.harness.run.CombinedChecker;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -41,14 +36,14 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
-            "Check recorded histories: of Schism, Jepsen, Elle, or etcd's robustness tests.",
+            "Check recorded histories: of Schism, Jepsen, Elle, Porcupine, PolySI, or etcd's robustness tests.",
             "PATH is a run directory, a folder of Jepsen's store, a report of etcd's robustness tests, or a file",
-            "(.jsonl, .edn, .json, history.txt, also .gz)."
+            "(.jsonl, .edn, .json, history.txt, jepsen.log, also .gz)."
         },
         footer = {
             "",
             "An option that the chosen checker does not use is an error.",
-            "Output: one line for each file with verdict, milliseconds and path; the contradiction follows, indented.",
+            "Output: one line per history with verdict, checking time and path; assumptions and violations follow.",
             "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 wrong usage or a malformed file, 70 harness error.",
             "With several files the worst result counts; invalid is the worst."
         })
@@ -60,7 +55,7 @@ public final class CheckCommand extends Subcommand {
             names = "--model",
             paramLabel = "M",
             description =
-                    "The model or checker: register, cas-register, list-append, rw-register, set-full, … Without it, the operations tell.")
+                    "The model or checker: register, cas-register, kv, counter, set-full, total-queue, bank, mutex, list-append, rw-register, … By default it is guessed from the operations.")
     private @Nullable String model;
 
     @Option(
@@ -69,7 +64,10 @@ public final class CheckCommand extends Subcommand {
             description = "Use the checkers of this workload; not needed for a run directory.")
     private @Nullable String workload;
 
-    @Option(names = "--initial", paramLabel = "JSON", description = "Initial value, as JSON.")
+    @Option(
+            names = "--initial",
+            paramLabel = "JSON",
+            description = "Initial value, as JSON; for a bank also its total.")
     private @Nullable String initial;
 
     @Option(
@@ -110,6 +108,19 @@ public final class CheckCommand extends Subcommand {
     @Option(names = "--independent", description = "Values are [key value], as with jepsen.independent.")
     private boolean independent;
 
+    @Option(
+            names = "--rename",
+            split = ",",
+            paramLabel = "OLD=NEW",
+            description = "Rename operations for the checker: publish=enqueue,fetch=dequeue.")
+    private Map<String, String> renames = new LinkedHashMap<>();
+
+    @Option(
+            names = "--order",
+            paramLabel = "auto|lines|time",
+            description = "What orders the operations; auto (default): the lines, unless timestamps contradict them.")
+    private HistoryOptions.Order order = HistoryOptions.Order.AUTO;
+
     @Option(names = "--budget", paramLabel = "TIME", description = "Time for each check: 500ms, 60s (default), 5m.")
     private Duration budget = Duration.ofSeconds(60);
 
@@ -137,7 +148,10 @@ public final class CheckCommand extends Subcommand {
         Budget allowed = Budget.ofDefaults().withTime(budget).withThreads(threads);
         PrintWriter out = out();
         CheckOutput output = json ? new CheckOutput.Json(out) : new CheckOutput.Text(out, err());
-        HistoryOptions reading = HistoryOptions.ofDefaults().withIndependentTuples(independent);
+        HistoryOptions reading = HistoryOptions.ofDefaults()
+                .withIndependentTuples(independent)
+                .withOrder(order)
+                .withRenames(renames);
         List<Task> tasks = new ArrayList<>();
         for (Path path : paths) {
             CheckSource source = CheckSource.of(path, reading);
@@ -147,8 +161,12 @@ public final class CheckCommand extends Subcommand {
         boolean unread = false;
         for (Task task : tasks) {
             try {
-                CheckOutput.Checked checked = checked(task, allowed);
-                output.write(checked);
+                List<CheckOutput.Checked> runs = checked(task, allowed);
+                for (CheckOutput.Checked run : runs) {
+                    output.write(run);
+                }
+                CheckOutput.Checked checked = Collections.max(
+                        runs, Comparator.comparing(run -> run.result().verdict()));
                 worst = worst.and(checked.result().verdict());
                 if (report != null) {
                     Files.writeString(report, task.source().page(checked, commandLine()));
@@ -180,6 +198,9 @@ public final class CheckCommand extends Subcommand {
         if (model != null && workload != null) {
             throw new UsageException(
                     "--model (" + model + ") and --workload (" + workload + ") exclude each other; give one");
+        }
+        if (renames.containsKey("") || renames.containsValue("")) {
+            throw new UsageException("--rename needs two names, such as publish=enqueue");
         }
         if (budget.isZero()) {
             throw new UsageException("--budget (0) must be positive, such as 60s");
@@ -246,70 +267,29 @@ public final class CheckCommand extends Subcommand {
         }
     }
 
-    private CheckOutput.Checked checked(Task task, Budget allowed) throws IOException {
-        RecordedHistory recorded = task.source().read();
-        List<String> notes = new ArrayList<>(recorded.notes());
+    /** Checks every run in the source. */
+    private List<CheckOutput.Checked> checked(Task task, Budget allowed) throws IOException {
+        List<RecordedHistory> runs = task.source().read();
         Optional<Operation> keyed = independent || (task.checker().isPresent() && !CheckerChoice.ofOneSystem(workload))
                 ? Optional.empty()
-                : KeysApart.keyed(recorded.history());
-        Optional<CheckSource> apart = keyed.flatMap(operation -> task.source().withKeysApart());
-        if (apart.isPresent()) {
-            recorded = apart.get().read();
-            notes.add(KeysApart.words(keyed.get()) + ", so values were taken apart, as with --independent");
+                : KeysApart.keyed(runs.get(0).history());
+        Optional<CheckSource> apart = keyed.filter(first -> runs.stream()
+                        .skip(1)
+                        .allMatch(run -> KeysApart.keyed(run.history()).isPresent()))
+                .flatMap(operation -> task.source().withKeysApart());
+        List<String> notes = apart.isPresent()
+                ? List.of(KeysApart.words(keyed.get()) + ", so values were taken apart, as with --independent")
+                : List.of();
+        HistoryChecking.Request request = new HistoryChecking.Request(model, workload, options(), allowed, repeat);
+        List<CheckOutput.Checked> results = new ArrayList<>();
+        for (RecordedHistory run : apart.isPresent() ? apart.get().read() : runs) {
+            try {
+                results.add(new HistoryChecking(task.source(), run, request, notes)
+                        .check(task.checker(), independent || apart.isPresent()));
+            } catch (IllegalArgumentException e) {
+                throw new UsageException(String.valueOf(e.getMessage())); // The options do not fit the guessed model.
+            }
         }
-        Checker checker = task.checker().orElse(null);
-        if (checker == null) {
-            checker = guessed(task.source().path(), recorded.history(), notes);
-        }
-        checker = independent || apart.isPresent() ? checker : new KeysApart(checker);
-        double[] millis = new double[repeat];
-        CheckResult worst = null;
-        for (int i = 0; i < repeat; i++) {
-            long start = System.nanoTime();
-            CheckResult result = CombinedChecker.careful(checker, recorded.history(), allowed);
-            millis[i] = (System.nanoTime() - start) / 1e6;
-            worst = worst == null || result.verdict().compareTo(worst.verdict()) > 0 ? result : worst;
-        }
-        worst = Liveness.require(requireNonNull(worst), recorded.history());
-        if (worst.verdict() == Verdict.INVALID && initial == null && !(task.source() instanceof RecordedRun)) {
-            History history = recorded.history();
-            EarlierValue.hint(value -> judge(options().withInitial(value), history), history, allowed)
-                    .ifPresent(notes::add);
-        }
-        if (worst.details().get("anomalies") instanceof Map<?, ?> found
-                && found.keySet().equals(Set.of("negative-balance"))
-                && CombinedChecker.careful(
-                                        judge(options().withNegativeBalances(true), recorded.history()),
-                                        recorded.history(),
-                                        allowed)
-                                .verdict()
-                        == Verdict.VALID) {
-            notes.add("valid with --negative-balances, if accounts may be overdrawn");
-        }
-        Arrays.sort(millis);
-        double median = (millis[(repeat - 1) / 2] + millis[repeat / 2]) / 2;
-        return new CheckOutput.Checked(
-                task.source().path(), requireNonNull(worst), median, recorded.history(), recorded.dropped(), notes);
-    }
-
-    /** The same judge with other options. */
-    private Checker judge(CheckerOptions options, History history) {
-        if (workload != null) {
-            return CheckerChoice.workload(workload, options);
-        }
-        return CheckerChoice.model(
-                model != null ? model : ModelGuess.of(history).orElseThrow().name(), options);
-    }
-
-    /** The checker that the operations suggest; the notes name it. */
-    private Checker guessed(Path path, History history, List<String> notes) {
-        ModelGuess guess = ModelGuess.of(history)
-                .orElseThrow(() -> new MalformedHistoryException(path
-                        + ": the operations do not tell how to check them; give --model or --workload with one of "
-                        + String.join(", ", CheckerChoice.names())));
-        CheckerOptions options = options();
-        boolean empty = options.initial() == null && ModelGuess.emptyAtFirst(history);
-        notes.add("took --model " + guess.name() + (empty ? " --initial '\"\"'" : "") + ", because " + guess.because());
-        return CheckerChoice.model(guess.name(), empty ? options.withInitial("") : options);
+        return results;
     }
 }

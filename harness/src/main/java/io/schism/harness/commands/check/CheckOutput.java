@@ -64,14 +64,13 @@ interface CheckOutput {
 
         @Override
         public void write(Checked checked) {
-            out.println(String.format(
-                    Locale.ROOT, "%s %.3f %s", checked.result().verdict().word(), checked.millis(), checked.path()));
-            checked.dropped().ifPresent(dropped -> out.println(INDENT + "left out: " + dropped));
-            checked.notes().forEach(note -> out.println(INDENT + note));
+            out.println(checked.result().verdict().word() + "  " + duration(checked.millis()) + "  " + checked.path());
+            checked.dropped().ifPresent(dropped -> detail("left out: " + dropped));
+            checked.notes().forEach(note -> detail(note));
             if (checked.result().verdict() != Verdict.VALID) {
                 explain(checked);
             }
-            Exposures.in(checked.result()).ifPresent(tried -> out.println(INDENT + "coverage: " + tried));
+            Exposures.in(checked.result()).ifPresent(tried -> detail("coverage: " + tried));
             out.flush();
         }
 
@@ -81,17 +80,28 @@ interface CheckOutput {
             err.flush();
         }
 
+        private static String duration(double millis) {
+            return millis < 1000
+                    ? String.format(Locale.ROOT, millis < 10 ? "%.2f ms" : "%.0f ms", millis)
+                    : String.format(Locale.ROOT, "%.2f s", millis / 1000);
+        }
+
+        /** Prints one indented line. A line break in a value must not start a line that looks like a verdict. */
+        private void detail(String text) {
+            out.println(INDENT + text.replace("\n", "\\n"));
+        }
+
         private void explain(Checked checked) {
             List<Evidence> evidence = evidence(checked.result());
             if (evidence.isEmpty()) {
-                out.println(INDENT + checked.result().reason());
+                detail(checked.result().reason());
                 return;
             }
             for (Evidence shown : evidence.subList(0, Math.min(SHOWN, evidence.size()))) {
-                out.println(INDENT + shown.title() + ": " + shown.contradiction());
+                detail(shown.title() + ": " + shown.contradiction());
             }
             if (evidence.size() > SHOWN) {
-                out.println(INDENT + "… and " + (evidence.size() - SHOWN) + " more; --json shows them");
+                detail("… and " + (evidence.size() - SHOWN) + " more; --json shows them");
             }
         }
     }

@@ -68,8 +68,8 @@ interface CheckSource {
     /** As it was given. */
     Path path();
 
-    /** The history. */
-    RecordedHistory read() throws IOException;
+    /** Reads the history of each run in the source; there is at least one. */
+    List<RecordedHistory> read() throws IOException;
 
     /**
      * What judges it when neither {@code --model} nor {@code --workload} is given; empty when that is not known.
@@ -109,10 +109,10 @@ interface CheckSource {
      */
     record PlainFile(Path path, Path file, HistoryOptions options) implements CheckSource {
         @Override
-        public RecordedHistory read() throws IOException {
+        public List<RecordedHistory> read() throws IOException {
             return file.equals(INPUT)
-                    ? HistoryReader.read(System.in, "standard input", options)
-                    : HistoryReader.read(file, options);
+                    ? HistoryReader.readRuns(System.in, "standard input", options)
+                    : HistoryReader.readRuns(file, options);
         }
 
         @Override
@@ -122,7 +122,7 @@ interface CheckSource {
 
         @Override
         public Optional<CheckSource> withKeysApart() {
-            return file.equals(INPUT) || options.independentTuples()
+            return file.equals(INPUT) || !Files.isRegularFile(file) || options.independentTuples()
                     ? Optional.empty()
                     : Optional.of(new PlainFile(path, file, options.withIndependentTuples(true)));
         }

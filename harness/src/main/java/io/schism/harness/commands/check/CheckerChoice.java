@@ -63,6 +63,14 @@ final class CheckerChoice {
                 "there is no workload, model or checker '" + name + "'" + Spelling.choice(name, names()));
     }
 
+    /** Returns the options of what {@link #workload} (if {@code workloadFirst}) or {@link #model} would choose. */
+    static Set<CheckerOptions.Name> optionsOf(String name, boolean workloadFirst) {
+        return find(name)
+                .filter(workload -> workloadFirst || !CheckerCatalog.names().contains(name))
+                .map(Workload::checkerOptions)
+                .orElseGet(() -> CheckerCatalog.optionsOf(name));
+    }
+
     private static Checker checker(String name, CheckerOptions given) {
         refuseForeignOptions("checker " + name, CheckerCatalog.optionsOf(name), given);
         return CheckerCatalog.named(name, given);

@@ -2,6 +2,8 @@ package io.schism.harness.commands.check;
 
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.BoundedGzipStream;
+import io.schism.checkers.history.MalformedHistoryException;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.checkers.replay.EtcdReport;
 import io.schism.harness.commands.console.UsageException;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.apache.commons.compress.archivers.ArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
@@ -42,7 +43,9 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
             if (archive(path)) {
                 return Optional.of(new EtcdReportFiles(path, List.of(path)));
             }
-            List<Path> files = Files.isDirectory(path) ? below(path) : begins(path) ? List.of(path) : List.of();
+            List<Path> files = Files.isDirectory(path)
+                    ? below(path)
+                    : Files.isRegularFile(path) && begins(path) ? List.of(path) : List.of();
             if (files.isEmpty()) {
                 return Optional.empty();
             }
@@ -110,7 +113,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     }
 
     @Override
-    public RecordedHistory read() throws IOException {
+    public List<RecordedHistory> read() throws IOException {
         EtcdReport report = new EtcdReport();
         for (Path file : files) {
             try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
@@ -119,19 +122,22 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
                 } else {
                     report.read(in, file.toString());
                 }
+            } catch (IOException e) {
+                throw new MalformedHistoryException(
+                        file + " is damaged or cut off (" + e.getMessage() + "); copy it again");
             }
         }
-        return report.history();
+        return List.of(report.history());
     }
 
     private void unpack(InputStream in, EtcdReport report) throws IOException {
-        InputStream plain = path.toString().endsWith(".tar") ? in : new GZIPInputStream(in);
+        InputStream plain = path.toString().endsWith(".tar") ? in : new BoundedGzipStream(in, path.toString());
         boolean found = false;
         try (TarArchiveInputStream tar = new TarArchiveInputStream(plain)) {
             for (ArchiveEntry entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
                 if (!entry.isDirectory()
                         && NAMES.contains(
-                                String.valueOf(Path.of(entry.getName()).getFileName()))) {
+                                entry.getName().substring(entry.getName().lastIndexOf('/') + 1))) {
                     report.read(tar, path + ":" + entry.getName());
                     found = true;
                 }

@@ -2,6 +2,8 @@ package io.schism.harness.commands.check;
 
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,9 +29,10 @@ record ModelGuess(String name, String because) {
             Map.entry(Set.of("send", "poll"), "kafka"),
             Map.entry(Set.of("broadcast"), "broadcast"),
             Map.entry(Set.of("watch"), "watch"),
+            Map.entry(Set.of("get"), "kv"),
+            Map.entry(Set.of("put"), "kv"),
+            Map.entry(Set.of("write", "delete"), "kv"),
             Map.entry(Set.of("cas"), "cas-register"),
-            Map.entry(Set.of("get", "put"), "kv"),
-            Map.entry(Set.of("get", "append"), "kv"),
             Map.entry(Set.of("write"), "register"));
 
     /** The steps that are known, each with the most parts it has. */
@@ -68,17 +71,12 @@ record ModelGuess(String name, String because) {
             return Optional.of(new ModelGuess("pn-counter", "numbers are added and the last reads are marked"));
         }
         if (names.contains("add")) {
-            return Optional.of(
-                    read instanceof List<?>
-                            ? new ModelGuess("set-full", "elements are added and all are read")
-                            : new ModelGuess(
-                                    "counter",
-                                    read == null ? "something is added" : "numbers are added and the sum is read"));
+            return Optional.of(ofAdditions(history, names, read));
         }
         if (versions) {
             return Optional.of(new ModelGuess("versioned-register", "reads are invoked with [nil nil]"));
         }
-        if (read instanceof Map<?, ?>) {
+        if (read instanceof Map<?, ?> && !names.contains("write")) {
             return Optional.of(new ModelGuess("bank", "balances are read"));
         }
         if (read instanceof List<?> && names.contains("write") && !lists) {
@@ -93,18 +91,35 @@ record ModelGuess(String name, String because) {
                         : Optional.empty());
     }
 
-    /** Whether keys that nobody wrote are read as the empty text, as where text is appended to them. */
+    /** Distinguishes a set from a counter: by what is read, or else by whether the same number is added twice. */
+    private static ModelGuess ofAdditions(History history, Set<String> names, @Nullable Object read) {
+        if (names.contains("remove") || names.contains("contains")) {
+            return new ModelGuess("set", "the operations are " + String.join(", ", names));
+        }
+        if (read != null) {
+            return read instanceof List<?>
+                    ? new ModelGuess("set-full", "elements are added and all are read")
+                    : new ModelGuess("counter", "numbers are added and the sum is read");
+        }
+        List<@Nullable Object> added = new ArrayList<>();
+        history.operations().stream()
+                .filter(operation -> operation.f().equals("add") && operation.type() == Operation.Type.INVOKE)
+                .forEach(operation -> added.add(operation.value()));
+        return !added.contains(null) && new HashSet<>(added).size() == added.size()
+                ? new ModelGuess("set-full", "distinct elements are added")
+                : new ModelGuess("counter", "the same amount is added repeatedly");
+    }
+
+    /** Whether keys that nobody wrote are read as the empty string, as in programs written in Go. */
     static boolean emptyAtFirst(History history) {
-        boolean appended = false;
         boolean empty = false;
         boolean unset = false;
         for (Operation operation : history.operations()) {
-            appended |= operation.f().equals("append");
             boolean found = operation.f().equals("get") && operation.type() == Operation.Type.OK;
             empty |= found && "".equals(operation.value());
             unset |= found && operation.value() == null;
         }
-        return appended && empty && !unset;
+        return empty && !unset;
     }
 
     private static Optional<ModelGuess> ofSteps(Set<String> steps, Set<String> names) {

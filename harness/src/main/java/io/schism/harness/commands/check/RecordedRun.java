@@ -52,15 +52,18 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
             if (!Files.isReadable(run.historyFile())) {
                 throw new UsageException(path + " holds no history.jsonl; give a run directory or a history file");
             }
-            return new RecordedRun(path, run, options.withTolerateTornEnd(true));
+            // Schism records operations in the order of events.
+            boolean ordered = options.order() == HistoryOptions.Order.AUTO && Files.exists(run.infoFile());
+            HistoryOptions reading = ordered ? options.withOrder(HistoryOptions.Order.LINES) : options;
+            return new RecordedRun(path, run, reading.withTolerateTornEnd(true));
         } catch (RunStoreException e) {
             throw new UsageException(e.getMessage() + "; give a run directory or a history file");
         }
     }
 
     @Override
-    public RecordedHistory read() throws IOException {
-        return HistoryReader.read(run.historyFile(), options);
+    public List<RecordedHistory> read() throws IOException {
+        return HistoryReader.readRuns(run.historyFile(), options);
     }
 
     @Override

@@ -73,7 +73,7 @@ public final class ProgressLine implements AutoCloseable {
         if (rewrites) {
             erase();
             // What is cut leaves its last character in the last column, hence the space.
-            out.print(CUT + text + " " + WRAP);
+            SafeWriter.printTrusted(out, CUT + SafeWriter.escape(text) + " " + WRAP);
             shown = true;
         } else {
             out.println(text);
@@ -108,7 +108,7 @@ public final class ProgressLine implements AutoCloseable {
 
     private void erase() {
         if (shown) {
-            out.print(ERASE);
+            SafeWriter.printTrusted(out, ERASE);
         }
         shown = false;
     }

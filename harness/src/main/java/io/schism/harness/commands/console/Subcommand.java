@@ -14,10 +14,10 @@ public abstract class Subcommand implements Callable<Integer> {
     protected CommandSpec spec;
 
     protected final PrintWriter out() {
-        return spec.commandLine().getOut();
+        return new SafeWriter(spec.commandLine().getOut());
     }
 
     protected final PrintWriter err() {
-        return spec.commandLine().getErr();
+        return new SafeWriter(spec.commandLine().getErr());
     }
 }

@@ -1,0 +1,37 @@
+package io.schism.checkers.history;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Collects what the reader assumes about one run, for {@link RecordedHistory}. Not thread-safe. */
+final class Assumptions {
+    private final List<String> notes = new ArrayList<>();
+    private @Nullable String ambiguity;
+    private @Nullable Object initial;
+    private boolean realTime = true;
+
+    void note(String sentence) {
+        notes.add(sentence);
+    }
+
+    /** Records why no verdict can be trusted. The first reason is kept. */
+    void ambiguous(String reason) {
+        if (ambiguity == null) {
+            ambiguity = reason;
+        }
+    }
+
+    void initial(Object value) {
+        initial = value;
+    }
+
+    void noRealTime() {
+        realTime = false;
+    }
+
+    RecordedHistory about(History history, Optional<String> dropped) {
+        return new RecordedHistory(history, dropped, notes, Optional.ofNullable(ambiguity), initial, realTime);
+    }
+}

@@ -1,0 +1,55 @@
+package io.schism.checkers.history;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Locale;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * Decompresses gzip data, but no more than the heap could hold and not at the ratio of a decompression bomb. Reading
+ * beyond either limit throws a {@link MalformedHistoryException}. Not thread-safe.
+ */
+public final class BoundedGzipStream extends GZIPInputStream {
+    /** Deflate reaches about 1,030:1, and only on data that repeats a few bytes. */
+    private static final int MAX_RATIO = 500;
+
+    /** The number of decompressed bytes that are allowed at any ratio. */
+    private static final long GRACE = 4 << 20;
+
+    private final String name;
+    private final long limit;
+    private long total;
+
+    /**
+     * Reads the gzip header.
+     *
+     * @param name the name of the input in error messages
+     */
+    public BoundedGzipStream(InputStream in, String name) throws IOException {
+        this(in, name, Runtime.getRuntime().maxMemory());
+    }
+
+    BoundedGzipStream(InputStream in, String name, long limit) throws IOException {
+        super(in, 1 << 16);
+        this.name = name;
+        this.limit = limit;
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+        int count = super.read(buffer, offset, length);
+        total += Math.max(0, count);
+        if (total > limit) {
+            throw refusal(String.format(Locale.ROOT, "more than the heap (%,d MB)", limit >> 20));
+        }
+        if (count > 0 && inf.getBytesWritten() > Math.max(GRACE, MAX_RATIO * inf.getBytesRead())) {
+            throw refusal("more than " + MAX_RATIO + " times its size");
+        }
+        return count;
+    }
+
+    private MalformedHistoryException refusal(String size) {
+        return new MalformedHistoryException(
+                name + " decompresses to " + size + "; if you trust the file, decompress it first");
+    }
+}

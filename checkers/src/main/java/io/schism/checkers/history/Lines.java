@@ -1,0 +1,51 @@
+package io.schism.checkers.history;
+
+import java.io.BufferedReader;
+import java.io.FilterReader;
+import java.io.IOException;
+import java.io.Reader;
+import org.jspecify.annotations.Nullable;
+
+/** Reads numbered lines of bounded length, without a byte order mark. Not thread-safe. */
+final class Lines {
+    private final BufferedReader in;
+    private long number;
+
+    /** The characters that were buffered since the last line was returned. */
+    private long pending;
+
+    Lines(String name, Reader source) {
+        Reader bounded = new FilterReader(source) {
+            @Override
+            public int read(char[] buffer, int offset, int length) throws IOException {
+                if (pending > EdnCharacters.LONGEST) {
+                    throw MalformedHistoryException.at(name, number + 1, 1, "the line is " + EdnCharacters.TOO_LONG);
+                }
+                int count = super.read(buffer, offset, length);
+                pending += count;
+                return count;
+            }
+        };
+        this.in = new BufferedReader(bounded, 1 << 16);
+    }
+
+    /**
+     * Returns the next line, or null after the last.
+     *
+     * @throws MalformedHistoryException if the line is too long
+     */
+    @Nullable
+    String next() throws IOException {
+        String line = in.readLine();
+        pending = 0;
+        if (line == null) {
+            return null;
+        }
+        return ++number == 1 && line.startsWith("\uFEFF") ? line.substring(1) : line;
+    }
+
+    /** Returns the number of the line that was read last, from 1. */
+    long number() {
+        return number;
+    }
+}

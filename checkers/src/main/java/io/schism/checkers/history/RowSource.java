@@ -1,0 +1,332 @@
+package io.schism.checkers.history;
+
+import static io.schism.checkers.history.MalformedHistoryException.shown;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import io.schism.checkers.history.HistoryReader.OperationSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads JSON rows that hold both the call and the return of an operation, like Porcupine's {@code Operation}:
+ * {@code {"ClientId", "Input": {"Op", "Key", "Value"}, "Call", "Output": {"Value"}, "Return"}}. Field names are matched
+ * without case and underscores, and the fields of the input may also stand in the row itself.
+ *
+ * <p>As in Porcupine, intervals are closed and the order of rows means nothing. Porcupine leaves the meaning of inputs
+ * and outputs to the user's model, so an input that this class cannot interpret makes the history ambiguous.
+ */
+final class RowSource implements OperationSource {
+    private static final List<String> CALL =
+            List.of("call", "calltime", "callns", "start", "starttime", "startns", "invoke", "invoketime", "begin");
+    private static final List<String> RETURN = List.of(
+            "return", "returntime", "returnns", "ret", "end", "endtime", "endns", "complete", "completetime", "finish");
+    private static final List<String> CLIENT = List.of("clientid", "client", "process", "thread", "worker");
+    private static final List<String> NAME = List.of("op", "f", "operation", "optype", "kind", "type", "method");
+    private static final List<String> VALUE = List.of("value", "val", "newvalue", "new", "to");
+    private static final List<String> EXPECTED = List.of("oldvalue", "old", "expected", "from");
+    private static final List<String> OUTCOME = List.of("error", "err", "status", "outcome");
+    private static final Set<String> SUCCESS = Set.of("", "ok", "success");
+    private static final Set<String> ABSENT = Set.of("errnokey", "notfound");
+    private static final Set<String> READS = Set.of("get", "read");
+
+    /** The operation codes of the key-value model in Porcupine's tests and in MIT 6.5840. */
+    private static final Map<String, String> CODES = Map.of("0", "get", "1", "put", "2", "append");
+
+    private static final String RENAME = "name the codes with --rename, such as 0=put,1=get";
+
+    private final Map<String, String> renames;
+    private final Processes processes;
+    private final List<Operation> events = new ArrayList<>();
+    private final Timestamps timestamps = new Timestamps();
+    private final Iterator<Operation> sorted;
+    private boolean assumedCodes;
+    private @Nullable String ambiguity;
+    private @Nullable Object zero;
+
+    RowSource(String name, InputStream in, HistoryOptions options, Processes processes) throws IOException {
+        this.renames = options.renames();
+        this.processes = processes;
+        OperationJson.readValues(in, name, value -> {
+            List<?> rows = value instanceof List<?> list ? list : Arrays.asList(value);
+            rows.forEach(this::add);
+        });
+        timestamps.scale(events);
+        useZeroValue();
+        sorted = inTimeOrder().iterator();
+    }
+
+    /** Returns whether the first object in the beginning of a JSON file is such a row. */
+    static boolean begins(String head) throws IOException {
+        Set<String> names = new HashSet<>();
+        try (JsonParser parser = JsonSource.JSON.createParser(head.getBytes(StandardCharsets.ISO_8859_1))) {
+            if (parser.nextToken() == JsonToken.START_ARRAY) {
+                parser.nextToken();
+            }
+            for (String field = parser.nextFieldName(); field != null; field = parser.nextFieldName()) {
+                names.add(normalized(field));
+                parser.nextToken();
+                if (field.equals("type")
+                        && (parser.getText().equals("invoke")
+                                || parser.getText().equals("info"))) {
+                    return false;
+                }
+                parser.skipChildren();
+            }
+        } catch (JsonProcessingException cutOff) {
+            // The head may end inside the first object; the fields up to there decide.
+        }
+        return CALL.stream().anyMatch(names::contains)
+                && (names.contains("input") || RETURN.stream().anyMatch(names::contains));
+    }
+
+    private static String normalized(String name) {
+        return name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
+    }
+
+    private static Map<String, @Nullable Object> fields(@Nullable Object value) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+        if (value instanceof Map<?, ?> map) {
+            map.forEach((name, field) -> fields.put(normalized(String.valueOf(name)), field));
+        }
+        return fields;
+    }
+
+    /** Removes the first of these fields that is present and returns its value. */
+    private static @Nullable Object take(Map<String, @Nullable Object> fields, List<String> names) {
+        return names.stream()
+                .filter(fields::containsKey)
+                .findFirst()
+                .map(fields::remove)
+                .orElse(null);
+    }
+
+    private void add(@Nullable Object given) {
+        int number = events.size() / 2 + 1;
+        Map<String, @Nullable Object> row = fields(given);
+        Map<String, @Nullable Object> input = row.get("input") instanceof Map<?, ?> nested ? fields(nested) : row;
+        Object called = take(row, CALL);
+        Object returned = take(row, RETURN);
+        Object code = Optional.ofNullable(take(input, NAME)).orElseGet(() -> take(row, NAME));
+        long call = Timestamps.whole(called);
+        long end = Timestamps.whole(returned);
+        if (call < 0 || code == null) {
+            throw new IllegalArgumentException("row " + number + " has no " + (call < 0 ? "Call time" : "Input.Op")
+                    + "; a row needs Call, Return, Input {Op, Key, Value} and Output {Value}");
+        }
+        if (end > 0 && end < call) {
+            throw new IllegalArgumentException(
+                    "row " + number + " returns (" + end + ") before its call (" + call + ")");
+        }
+        Object client = take(row, CLIENT);
+        int process = client == null ? 0 : processes.named(client);
+        Object key = Optional.ofNullable(input.remove("key")).orElseGet(() -> row.get("key"));
+        Object argument = input == row && row.containsKey("input") ? row.get("input") : take(input, VALUE);
+        String f = name(code);
+        Object expected = take(input, EXPECTED);
+        if (f.equals("cas") && !(argument instanceof List<?>)) {
+            argument = Arrays.asList(expected, argument);
+        }
+        Object output = row.containsKey("output") ? row.get("output") : row.getOrDefault("result", argument);
+        Map<String, @Nullable Object> response = new HashMap<>(row);
+        response.putAll(fields(output));
+        Object result = output instanceof Map<?, ?> ? take(fields(output), VALUE) : output;
+        if (input != row) {
+            checkInput(number, code, f, argument, result, input);
+        }
+        boolean pending = end < call || end == Long.MAX_VALUE;
+        Operation.Type type = pending ? Operation.Type.INFO : outcome(f, response, output);
+        boolean read = READS.contains(f);
+        if (read && absent(response)) {
+            result = null;
+        } else if (read && type == Operation.Type.OK && output instanceof Map<?, ?> map && !map.isEmpty()) {
+            Set<String> names = fields(map).keySet();
+            names.removeAll(OUTCOME);
+            names.removeAll(List.of("ok", "success", "unknown"));
+            if (!names.isEmpty() && VALUE.stream().noneMatch(names::contains)) {
+                ambiguous("row " + number + ": Output " + shown(map) + " has no field Value; rename the field");
+            }
+        }
+        boolean echoes =
+                Set.of("put", "write", "append", "cas", "add", "enqueue").contains(f);
+        timestamps.keepFraction(events.size(), called);
+        events.add(new Operation(0, call, process, Operation.Type.INVOKE, f, key, read ? null : argument, null));
+        timestamps.keepFraction(events.size(), pending ? called : returned);
+        events.add(new Operation(0, pending ? call : end, process, type, f, key, echoes ? argument : result, null));
+    }
+
+    private String name(Object code) {
+        String given = String.valueOf(code);
+        if (renames.containsKey(given)) {
+            return renames.get(given);
+        }
+        if (CODES.containsKey(given)) {
+            assumedCodes = true;
+            return CODES.get(given);
+        }
+        String lower = given.toLowerCase(Locale.ROOT);
+        return renames.getOrDefault(lower, lower);
+    }
+
+    /** Looks for signs that the row means something other than what was assumed. */
+    private void checkInput(
+            int number,
+            Object code,
+            String f,
+            @Nullable Object argument,
+            @Nullable Object result,
+            Map<String, @Nullable Object> unread) {
+        if (code instanceof Long && !renames.containsKey(code.toString()) && CODES.containsKey(code.toString())) {
+            // Clerks of MIT 6.5840 record the previous value as the output of an append, which is harmless.
+            boolean fits =
+                    f.equals("get") ? isZero(argument) : !isZero(argument) || (isZero(result) && f.equals("put"));
+            if (!fits) {
+                ambiguous("row " + number + ": Op " + code + " was assumed to be " + f
+                        + ", which its values do not fit; " + RENAME);
+            }
+        }
+        unread.forEach((field, value) -> {
+            if (!isZero(value) && !field.endsWith("id") && !field.startsWith("seq")) {
+                ambiguous("row " + number + ": the meaning of the Input field " + shown(field)
+                        + " is not known; remove it if it does not affect the result");
+            }
+        });
+    }
+
+    private static boolean isZero(@Nullable Object value) {
+        return value == null || value.equals("") || value.equals(0L) || value.equals(false);
+    }
+
+    private static String status(Map<String, @Nullable Object> response) {
+        return OUTCOME.stream()
+                .map(response::get)
+                .filter(value -> !isZero(value))
+                .findFirst()
+                .map(value -> normalized(String.valueOf(value)).replace(" ", ""))
+                .orElse("");
+    }
+
+    private static boolean absent(Map<String, @Nullable Object> response) {
+        return ABSENT.contains(status(response))
+                || Boolean.FALSE.equals(response.get("exists"))
+                || Boolean.FALSE.equals(response.get("found"));
+    }
+
+    /** An error does not say whether the operation took effect, so it is indeterminate. */
+    private static Operation.Type outcome(String f, Map<String, @Nullable Object> response, @Nullable Object output) {
+        String status = status(response);
+        if (status.equals("fail") || "fail".equals(response.get("type"))) {
+            return Operation.Type.FAIL;
+        }
+        boolean flagged = List.of("unknown", "timeout", "timedout", "indeterminate", "pending").stream()
+                .anyMatch(flag -> Boolean.TRUE.equals(response.get(flag)));
+        if (flagged
+                || "info".equals(response.get("type"))
+                || !(SUCCESS.contains(status) || (READS.contains(f) && ABSENT.contains(status)))) {
+            return Operation.Type.INFO;
+        }
+        boolean refused = Boolean.FALSE.equals(response.get("ok")) || Boolean.FALSE.equals(response.get("success"));
+        if (f.equals("cas")) {
+            return refused || Boolean.FALSE.equals(output) ? Operation.Type.FAIL : Operation.Type.OK;
+        }
+        // Go writes false for a flag that only compare-and-set uses, so it cannot discredit a value that was read.
+        return refused && !(READS.contains(f) && !isZero(response.get("value")))
+                ? Operation.Type.INFO
+                : Operation.Type.OK;
+    }
+
+    private void ambiguous(String reason) {
+        if (ambiguity == null) {
+            ambiguity = reason;
+        }
+    }
+
+    /** Go has no null string or integer: if reads return the zero value, it stands for a missing key. */
+    private void useZeroValue() {
+        zero = events.stream()
+                .filter(event -> READS.contains(event.f()) && event.type() == Operation.Type.OK)
+                .map(Operation::value)
+                .filter(value -> value != null && isZero(value))
+                .findFirst()
+                .orElse(null);
+        if (zero == null) {
+            return;
+        }
+        events.replaceAll(event -> {
+            boolean missing = READS.contains(event.f()) && event.type() == Operation.Type.OK && event.value() == null;
+            boolean delete = event.f().equals("delete");
+            return missing || delete
+                    ? new Operation(
+                            0,
+                            event.time(),
+                            event.process(),
+                            event.type(),
+                            delete ? "put" : event.f(),
+                            event.key(),
+                            zero,
+                            null)
+                    : event;
+        });
+    }
+
+    /** Sorts the events. A client whose intervals touch or overlap continues under a new process number. */
+    private List<Operation> inTimeOrder() {
+        List<Integer> order = new ArrayList<>();
+        for (int i = 0; i < events.size(); i++) {
+            order.add(i);
+        }
+        order.sort(Comparator.<Integer>comparingLong(i -> events.get(i).time()).thenComparingInt(i -> i % 2));
+        int unused =
+                Math.max(0, events.stream().mapToInt(Operation::process).max().orElse(0)) + 1;
+        int[] processOfRow = new int[events.size() / 2];
+        Set<Integer> busy = new HashSet<>();
+        List<Operation> all = new ArrayList<>(events.size());
+        for (int i : order) {
+            Operation event = events.get(i);
+            if (event.type() == Operation.Type.INVOKE) {
+                processOfRow[i / 2] = busy.add(event.process()) ? event.process() : unused++;
+            } else if (event.type() != Operation.Type.INFO) {
+                busy.remove(processOfRow[i / 2]);
+            }
+            all.add(event.withProcess(processOfRow[i / 2]).withIndex(all.size()));
+        }
+        return all;
+    }
+
+    @Override
+    public @Nullable Operation next() {
+        return sorted.hasNext() ? sorted.next() : null;
+    }
+
+    @Override
+    public Optional<String> dropped() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void describe(Assumptions assumptions) {
+        assumptions.note("read as Porcupine's rows: calls and returns were sorted and numbered by time"
+                + (assumedCodes ? "; assumed that Op 0 is get, 1 is put and 2 is append (see --rename)" : ""));
+        if (zero != null) {
+            assumptions.initial(zero);
+        }
+        if (ambiguity != null) {
+            assumptions.ambiguous(ambiguity);
+        }
+    }
+}

@@ -1,0 +1,198 @@
+package io.schism.checkers.history;
+
+import io.schism.checkers.history.HistoryOptions.Order;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Sorts operations by timestamp when the lines of a file are not in the order of events.
+ *
+ * <p>A recorder takes a timestamp and appends the line afterwards, so faithful histories have inversions: in Jepsen's,
+ * an invocation can be stamped seconds before it is logged. Those keep their line order.
+ */
+final class TimeOrder {
+    /** The number of late invocations below which their share is not significant. */
+    private static final int FEW = 10;
+
+    private TimeOrder() {}
+
+    /**
+     * Returns the operations in the order of events.
+     *
+     * @throws MalformedHistoryException if {@link Order#TIME} is requested and the timestamps give no order
+     */
+    static List<Operation> apply(List<Operation> operations, Order order, Assumptions assumptions) {
+        if (order == Order.LINES || (order == Order.AUTO && !(inverted(operations) && contradicted(operations)))) {
+            return operations;
+        }
+        String problem;
+        if (operations.stream().allMatch(operation -> !needsTime(operation) || operation.time() >= 0)) {
+            List<Operation> sorted = sorted(operations);
+            if (paired(sorted)) {
+                assumptions.note((order == Order.AUTO ? "the lines are not in time order, so operations" : "operations")
+                        + " were sorted and numbered by timestamp, assuming one clock; --order lines keeps the lines");
+                return sorted;
+            }
+            problem = "by timestamp, the operations of one process overlap";
+        } else {
+            problem = "some operations have no timestamp";
+        }
+        if (order == Order.TIME) {
+            throw new MalformedHistoryException("--order time is not possible: " + problem);
+        }
+        assumptions.ambiguous("the lines are not in time order, and " + problem
+                + "; split the file if it holds several runs, or give --order lines if the lines are right");
+        return operations;
+    }
+
+    /** An indeterminate completion orders nothing, and some recorders give it the time of its invocation. */
+    private static boolean needsTime(Operation operation) {
+        return operation.ofClient() && operation.type() != Operation.Type.INFO;
+    }
+
+    /** Returns whether any timestamp is below an earlier one. This is the only pass over most files. */
+    private static boolean inverted(List<Operation> operations) {
+        long latest = -1;
+        for (Operation operation : operations) {
+            if (operation.time() >= latest) {
+                latest = needsTime(operation) ? operation.time() : latest;
+            } else if (operation.time() >= 0 && needsTime(operation)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether the inversions are more than a delay between taking a timestamp and appending the line. */
+    private static boolean contradicted(List<Operation> operations) {
+        Map<Integer, Long> latestAtInvocation = new HashMap<>();
+        long earliest = Long.MAX_VALUE;
+        long latest = -1;
+        long completionDelay = 0;
+        int invocations = 0;
+        int lateInvocations = 0;
+        boolean concurrent = false;
+        boolean completed = false;
+        for (Operation operation : operations) {
+            if (!operation.ofClient()) {
+                continue;
+            }
+            long time = operation.time();
+            boolean timed = time >= 0 && needsTime(operation);
+            if (operation.type() == Operation.Type.INVOKE) {
+                concurrent |= !latestAtInvocation.isEmpty();
+                invocations++;
+                lateInvocations += timed && time < latest ? 1 : 0;
+                if (latestAtInvocation.put(operation.process(), latest) != null) {
+                    return true;
+                }
+            } else {
+                completed = true;
+                Long before = latestAtInvocation.remove(operation.process());
+                if (before == null || (timed && time < before)) {
+                    return true; // It completed before its invocation was logged.
+                }
+                completionDelay = timed ? Math.max(completionDelay, latest - time) : completionDelay;
+            }
+            if (timed) {
+                earliest = Math.min(earliest, time);
+                latest = Math.max(latest, time);
+            }
+        }
+        if (!completed) {
+            return false; // Invocations alone order nothing.
+        }
+        // Without any concurrency in the lines, both lines of an operation were written when it had completed.
+        return (!concurrent && lateInvocations > 0)
+                || (lateInvocations >= FEW && lateInvocations > invocations / 4)
+                || completionDelay > (latest - earliest) / 10;
+    }
+
+    /** The order among events with equal timestamps. Such events are concurrent, so invocations come first. */
+    private enum Tie {
+        INVOCATION,
+        /** A completion and the next invocation of the same process. */
+        HANDOVER,
+        COMPLETION
+    }
+
+    private static List<Operation> sorted(List<Operation> operations) {
+        Operation[] events = operations.toArray(new Operation[0]);
+        long[] times = times(events);
+        Tie[] ties = new Tie[events.length];
+        Arrays.setAll(ties, i -> events[i].type() == Operation.Type.INVOKE ? Tie.INVOCATION : Tie.COMPLETION);
+        Integer[] order = new Integer[events.length];
+        Arrays.setAll(order, i -> i);
+        Comparator<Integer> byTime = Comparator.comparingLong(i -> times[i]);
+        Arrays.sort(order, byTime);
+        markHandovers(events, times, order, ties);
+        Arrays.sort(order, byTime.thenComparing(i -> ties[i]));
+        List<Operation> sorted = new ArrayList<>(events.length);
+        for (int i : order) {
+            sorted.add(events[i].withIndex(sorted.size()));
+        }
+        return sorted;
+    }
+
+    /** Returns the sort keys. Faults and indeterminate completions stay behind the previous line of their process. */
+    private static long[] times(Operation[] events) {
+        long[] times = new long[events.length];
+        Map<Integer, Operation> previous = new HashMap<>();
+        for (int i = 0; i < events.length; i++) {
+            Operation event = events[i];
+            Operation before = previous.put(event.process(), event);
+            if (event.type() == Operation.Type.INFO && before != null && before.type() == Operation.Type.INVOKE) {
+                times[i] = Math.max(event.time(), before.time());
+            } else {
+                times[i] = event.time() < 0 && i > 0 ? times[i - 1] : event.time();
+            }
+        }
+        return times;
+    }
+
+    /**
+     * Keeps the order of a process that completes and invokes at the same instant. If two processes do so, any
+     * interleaving would invent a real-time order between them, so the second continues under a new number.
+     */
+    private static void markHandovers(Operation[] events, long[] times, Integer[] order, Tie[] ties) {
+        int unused = Arrays.stream(events).mapToInt(Operation::process).max().orElse(0) + 1;
+        Map<Integer, Integer> previous = new HashMap<>();
+        Map<Integer, Integer> numbers = new HashMap<>();
+        long handoverTime = -1;
+        int handoverProcess = Operation.NEMESIS;
+        for (int i : order) {
+            int process = events[i].process();
+            if (!events[i].ofClient()) {
+                continue;
+            }
+            Integer before = previous.put(process, i);
+            if (ties[i] == Tie.INVOCATION
+                    && before != null
+                    && ties[before] == Tie.COMPLETION
+                    && times[before] == times[i]) {
+                if (handoverTime != times[i] || handoverProcess == process) {
+                    handoverTime = times[i];
+                    handoverProcess = process;
+                    ties[before] = Tie.HANDOVER;
+                    ties[i] = Tie.HANDOVER;
+                } else {
+                    numbers.put(process, unused++);
+                }
+            }
+            events[i] = events[i].withProcess(numbers.getOrDefault(process, process));
+        }
+    }
+
+    private static boolean paired(List<Operation> operations) {
+        try {
+            History.of(operations);
+            return true;
+        } catch (MalformedHistoryException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.schism.harness.commands.check;
+
+import static java.util.Objects.requireNonNull;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.catalog.CheckerOptions.Name;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.OperationJson;
+import io.schism.checkers.history.RecordedHistory;
+import io.schism.checkers.liveness.Liveness;
+import io.schism.harness.run.CombinedChecker;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks one history: fills in what the user did not specify, runs the checker, and reports every assumption. If the
+ * history does not fit an assumption, the verdict is unknown. Single use; not thread-safe.
+ */
+final class HistoryChecking {
+    /** The strongest model that needs no real-time order. */
+    private static final String SESSION_SERIALIZABLE = "strong-session-serializable";
+
+    private final CheckSource source;
+    private final RecordedHistory recorded;
+    private final History history;
+    private final Request request;
+    private final List<String> notes;
+    private CheckerOptions options;
+    private @Nullable String name;
+    private double millis;
+
+    /**
+     * What the user asked for.
+     *
+     * @param model the value of {@code --model}, or null
+     * @param workload the value of {@code --workload}, or null
+     * @param repeat how often the checker is run
+     */
+    record Request(
+            @Nullable String model, @Nullable String workload, CheckerOptions options, Budget budget, int repeat) {}
+
+    HistoryChecking(CheckSource source, RecordedHistory recorded, Request request, List<String> notes) {
+        this.source = source;
+        this.recorded = recorded;
+        this.history = recorded.history();
+        this.request = request;
+        this.notes = new ArrayList<>(recorded.notes());
+        this.notes.addAll(notes);
+        this.options = request.options();
+        this.name = request.model() != null ? request.model() : request.workload();
+    }
+
+    /**
+     * Checks the history.
+     *
+     * @param chosen the checker that the user or the source has chosen; empty to guess one
+     * @param keysSplit whether values were split into key and value
+     */
+    CheckOutput.Checked check(Optional<Checker> chosen, boolean keysSplit) {
+        CheckResult result = result(chosen, keysSplit);
+        return new CheckOutput.Checked(source.path(), result, millis, history, recorded.dropped(), notes);
+    }
+
+    private CheckResult result(Optional<Checker> chosen, boolean keysSplit) {
+        if (recorded.ambiguity().isPresent()) {
+            return CheckResult.unknown("reader", recorded.ambiguity().get());
+        }
+        boolean guessed = chosen.isEmpty();
+        if (guessed && !guess()) {
+            return CheckResult.unknown("reader", ModelFit.noModel(history));
+        }
+        boolean plain = source instanceof CheckSource.PlainFile;
+        if (plain) {
+            applyFormatDefaults();
+        }
+        Checker checker = plain ? checker(options) : chosen.orElseThrow();
+        CheckResult result = Liveness.require(timed(keysSplit ? checker : new KeysApart(checker)), history);
+        if (!plain) {
+            return result;
+        }
+        Optional<String> unknownOperations = ModelFit.unknownOperations(result.checker(), history);
+        if (unknownOperations.isPresent() && (guessed || result.verdict() == Verdict.UNKNOWN)) {
+            return CheckResult.unknown(result.checker(), unknownOperations.get());
+        }
+        if (result.verdict() == Verdict.INVALID) {
+            return confirmed(result, guessed);
+        }
+        if (result.verdict() == Verdict.VALID) {
+            unknownOperations.ifPresent(ignored -> notes.add("ignored: " + ignored));
+            if (result.checker().equals("bank") && options.initial() == null) {
+                notes.add("assumed that the total in the reads is right; give the expected total with --initial");
+            }
+        }
+        return result;
+    }
+
+    /** Guesses the model and returns whether there is one. */
+    private boolean guess() {
+        ModelGuess guess = ModelGuess.of(history).orElse(null);
+        if (guess == null) {
+            return false;
+        }
+        name = guess.name();
+        boolean empty = options.initial() == null && recorded.initial() == null && ModelGuess.emptyAtFirst(history);
+        options = empty ? options.withInitial("") : options;
+        notes.add("took --model " + name + (empty ? " --initial '\"\"'" : "") + ", because " + guess.because());
+        return true;
+    }
+
+    private void applyFormatDefaults() {
+        Set<Name> taken = CheckerChoice.optionsOf(requireNonNull(name), request.workload() != null);
+        if (recorded.initial() != null && options.initial() == null && taken.contains(Name.INITIAL)) {
+            options = options.withInitial(recorded.initial());
+            notes.add("took --initial '" + OperationJson.text(recorded.initial()) + "', as is usual in this format");
+        }
+        if (!recorded.realTime() && options.consistency().isEmpty() && taken.contains(Name.CONSISTENCY)) {
+            options = options.withConsistency(List.of(SESSION_SERIALIZABLE));
+            notes.add("took --consistency " + SESSION_SERIALIZABLE + ", because this format has no real-time order");
+        }
+    }
+
+    private Checker checker(CheckerOptions given) {
+        return request.workload() != null
+                ? CheckerChoice.workload(request.workload(), given)
+                : CheckerChoice.model(requireNonNull(name), given);
+    }
+
+    /** Returns the worst result of all repetitions, and records their median time. */
+    private CheckResult timed(Checker checker) {
+        int repeat = request.repeat();
+        double[] times = new double[repeat];
+        CheckResult worst = null;
+        for (int i = 0; i < repeat; i++) {
+            long start = System.nanoTime();
+            CheckResult result = CombinedChecker.careful(checker, history, request.budget());
+            times[i] = (System.nanoTime() - start) / 1e6;
+            worst = worst == null || result.verdict().compareTo(worst.verdict()) > 0 ? result : worst;
+        }
+        Arrays.sort(times);
+        millis = (times[(repeat - 1) / 2] + times[repeat / 2]) / 2;
+        return requireNonNull(worst);
+    }
+
+    /** Returns the invalid result, or unknown if the violation may come from an assumption. */
+    private CheckResult confirmed(CheckResult invalid, boolean guessed) {
+        if (!recorded.realTime() && needsRealTime()) {
+            return CheckResult.unknown(
+                    invalid.checker(),
+                    "this format has no real-time order, which the options need; give a model without it, such as"
+                            + " --consistency " + SESSION_SERIALIZABLE);
+        }
+        Optional<String> option = missingOption(invalid);
+        if (!guessed) {
+            option.ifPresent(notes::add);
+            return invalid;
+        }
+        return option.map(hint -> invalid.reason() + "; " + hint + " (--model " + name + " rules that out)")
+                .or(() -> ModelFit.otherShape(invalid.checker(), history))
+                .map(reason -> CheckResult.unknown(invalid.checker(), reason))
+                .orElse(invalid);
+    }
+
+    private boolean needsRealTime() {
+        return options.linearizableKeys()
+                || options.anomalies().stream().anyMatch(anomaly -> anomaly.endsWith("-realtime"))
+                || options.consistency().stream()
+                        .anyMatch(model -> model.matches("strict-.*|strong-(?!session).*|linearizable|PL-SS"));
+    }
+
+    /** Names an option that was not given and would make the history valid. */
+    private Optional<String> missingOption(CheckResult invalid) {
+        if (invalid.details().get("anomalies") instanceof Map<?, ?> found
+                && found.keySet().equals(Set.of("negative-balance"))) {
+            Checker lenient = checker(options.withNegativeBalances(true));
+            return CombinedChecker.careful(lenient, history, request.budget()).verdict() == Verdict.VALID
+                    ? Optional.of("valid with --negative-balances, if accounts may be overdrawn")
+                    : Optional.empty();
+        }
+        return options.initial() == null
+                ? EarlierValue.hint(value -> checker(options.withInitial(value)), history, request.budget())
+                : Optional.empty();
+    }
+}

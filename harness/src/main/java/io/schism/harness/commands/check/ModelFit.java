@@ -1,0 +1,145 @@
+package io.schism.harness.commands.check;
+
+import static java.util.Map.entry;
+
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Finds signs that a history was not meant for a model. Each result is one sentence that ends with a hint. */
+final class ModelFit {
+    private static final List<String> ADD_AND_READ = List.of("add", "read");
+    private static final List<String> QUEUE = List.of("enqueue", "dequeue");
+    private static final List<String> LOCK = List.of("acquire", "release");
+    private static final List<String> CAS = List.of("read", "write", "cas");
+
+    /** The operations of the checkers that go by the names of operations. */
+    private static final Map<String, List<String>> OPERATIONS = Map.ofEntries(
+            entry("register", List.of("read", "write")),
+            entry("cas-register", CAS),
+            entry("versioned-register", CAS),
+            entry("kv", List.of("get", "put", "delete", "append", "cas", "read", "write")),
+            entry("mutex", LOCK),
+            entry("fencing-lock", LOCK),
+            entry("set", List.of("add", "remove", "contains", "read")),
+            entry("set-full", ADD_AND_READ),
+            entry("final-set", ADD_AND_READ),
+            entry("counter", List.of("add", "read", "add-and-get")),
+            entry("counter-bounds", ADD_AND_READ),
+            entry("fifo-queue", QUEUE),
+            entry("unordered-queue", QUEUE),
+            entry("total-queue", List.of("enqueue", "dequeue", "drain")),
+            entry("bank", List.of("transfer", "read")),
+            entry("unique-ids", List.of("generate")));
+
+    private static final Set<String> REGISTERS = Set.of("register", "cas-register", "kv");
+    private static final Set<String> READS = Set.of("read", "get");
+    private static final Set<String> WRITES = Set.of("write", "put", "append", "add");
+    private static final int SHOWN = 8;
+
+    private ModelFit() {}
+
+    /** Returns the names of the client operations that may have taken effect. */
+    private static SortedSet<String> names(History history) {
+        SortedSet<String> names = new TreeSet<>();
+        for (int i = 0; i < history.size(); i++) {
+            Operation operation = history.get(i);
+            int pair = history.pairOf(i);
+            if (operation.ofClient()
+                    && operation.type() == Operation.Type.INVOKE
+                    && (pair == History.NONE || history.get(pair).type() != Operation.Type.FAIL)) {
+                names.add(operation.f());
+            }
+        }
+        return names;
+    }
+
+    private static String listed(SortedSet<String> names) {
+        return names.stream().limit(SHOWN).collect(Collectors.joining(", ")) + (names.size() > SHOWN ? ", …" : "");
+    }
+
+    /** Describes a history for which no model could be guessed. */
+    static String noModel(History history) {
+        SortedSet<String> names = names(history);
+        return names.isEmpty()
+                ? "no client operation succeeded, so there is nothing to check"
+                : "no model could be guessed from the operations (" + listed(names) + "); give --model or --workload"
+                        + " (see schism check --help), and --rename " + names.first() + "=NAME if its names differ";
+    }
+
+    /** Describes the operations that the checker of this name does not know, if there are any. */
+    static Optional<String> unknownOperations(String checker, History history) {
+        List<String> known = OPERATIONS.get(checker);
+        if (known == null) {
+            return Optional.empty();
+        }
+        SortedSet<String> unknown = names(history);
+        unknown.removeAll(known);
+        return unknown.isEmpty()
+                ? Optional.empty()
+                : Optional.of(listed(unknown) + (unknown.size() == 1 ? " is not an operation" : " are not operations")
+                        + " of " + checker + ", which has " + String.join(", ", known)
+                        + "; choose another --model, or give --rename "
+                        + unknown.stream()
+                                .limit(SHOWN)
+                                .map(name -> name + "=NAME")
+                                .collect(Collectors.joining(",")));
+    }
+
+    /** Describes a history in which no read returns the kind of value that is written, as if results were wrapped. */
+    static Optional<String> otherShape(String checker, History history) {
+        boolean set = checker.equals("set-full");
+        if (!set && !REGISTERS.contains(checker)) {
+            return Optional.empty();
+        }
+        Set<String> written = new TreeSet<>();
+        Set<String> read = new TreeSet<>();
+        Set<String> names = new HashSet<>();
+        boolean empty = false;
+        for (Operation operation : history.operations()) {
+            Object value = operation.value();
+            names.add(operation.f());
+            if (!operation.ofClient() || value == null) {
+                continue;
+            }
+            if (operation.type() == Operation.Type.INVOKE && WRITES.contains(operation.f())) {
+                written.add(kind(value));
+            } else if (operation.type() == Operation.Type.OK && READS.contains(operation.f())) {
+                empty |= value.equals("");
+                for (Object each : set && value instanceof List<?> elements ? elements : List.of(value)) {
+                    read.add(each == null ? "nulls" : kind(each));
+                }
+            }
+        }
+        if (empty && names.contains("delete") && history.operations().stream().noneMatch(ModelFit::writesEmpty)) {
+            return Optional.of(
+                    "reads return \"\", but a deleted key is null in " + checker + "; record null for a missing key");
+        }
+        return written.isEmpty() || read.isEmpty() || read.stream().anyMatch(written::contains)
+                ? Optional.empty()
+                : Optional.of(
+                        String.join(" and ", written) + " are written, but reads return " + String.join(" and ", read)
+                                + "; convert the values, or give --model to check them as they are");
+    }
+
+    private static boolean writesEmpty(Operation operation) {
+        return WRITES.contains(operation.f()) && "".equals(operation.value());
+    }
+
+    private static String kind(Object value) {
+        if (value instanceof Number) {
+            return "numbers";
+        }
+        if (value instanceof List<?>) {
+            return "lists";
+        }
+        return value instanceof Map<?, ?> ? "maps" : value instanceof Boolean ? "booleans" : "strings";
+    }
+}
