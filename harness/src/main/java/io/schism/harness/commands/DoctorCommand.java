@@ -26,8 +26,6 @@ import picocli.CommandLine.Option;
 /** {@code schism doctor}: what this machine can do. */
 @Command(name = "doctor", description = "Show what works on this machine, what does not, and how to fix it.")
 final class DoctorCommand extends Subcommand {
-    private static final int WIDTH = 80;
-
     @Option(
             names = "--etcd-binary",
             paramLabel = "PATH",
@@ -37,7 +35,7 @@ final class DoctorCommand extends Subcommand {
     @Option(
             names = "--env",
             paramLabel = "NAME",
-            description = "ssh: look at the machines of --hosts instead of this one.")
+            description = "ssh: check the machines of --hosts instead of this one; exits with 70 if one is unusable.")
     private @Nullable String environment;
 
     @Option(
@@ -80,7 +78,9 @@ final class DoctorCommand extends Subcommand {
             }
             out.flush();
         }
-        return ExitCode.VALID.number();
+        // This machine may lack optional features; a named host is either usable or not.
+        boolean usable = hosts.isEmpty() || machine.stream().allMatch(Finding::works);
+        return (usable ? ExitCode.VALID : ExitCode.HARNESS).number();
     }
 
     private void refuseWhatARunWouldRefuse() {
@@ -119,20 +119,13 @@ final class DoctorCommand extends Subcommand {
         }
     }
 
-    /** The words are wrapped in their own column. */
+    /** Formats a finding as one line. It is never wrapped, because its hint may be a command to paste. */
     private static String line(Finding finding) {
-        StringBuilder text = new StringBuilder();
-        StringBuilder line =
-                new StringBuilder(String.format("%3s  %-9s", finding.works() ? "yes" : "no", finding.name()));
-        int indent = line.length();
-        for (String word : finding.words().lines().findFirst().orElse("").split(" ")) {
-            if (line.length() + 1 + word.length() > WIDTH) {
-                text.append(line).append(System.lineSeparator());
-                line = new StringBuilder(" ".repeat(indent));
-            }
-            line.append(' ').append(word);
-        }
-        return text.append(line).append(System.lineSeparator()).toString();
+        return String.format(
+                "%3s  %-9s %s%n",
+                finding.works() ? "yes" : "no",
+                finding.name(),
+                finding.words().lines().findFirst().orElse(""));
     }
 
     /** One row a fault, one column a place; below it what is said about whole places, and each reason once, by its number in the table. */

@@ -15,15 +15,11 @@ import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.CpuControl;
 import io.schism.nemesis.target.FreezeControl;
-import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.MemoryControl;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.ProcessControl;
-import java.io.IOException;
-import java.net.ConnectException;
 import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -32,6 +28,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -44,9 +41,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  */
 public final class SshEnvironment implements Environment {
     private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(2);
-    private static final int REACHABLE_MILLIS = 3_000;
     private static final int SAMPLES = 30;
-    private static final int PROBES = 10;
 
     private final SshMachines machines;
     private final List<Node> nodes;
@@ -117,35 +112,14 @@ public final class SshEnvironment implements Environment {
         }
     }
 
-    /** A firewall that drops packets would look like a fault that never heals. */
     private void requireOpenPorts() {
+        Map<String, List<String>> problems = PortCheck.problems(machines, machines.all());
         for (SshMachine machine : machines.all()) {
-            try (Socket socket = new Socket()) {
-                socket.connect(new InetSocketAddress(machine.address(), SshMachine.CLIENT_PORT), REACHABLE_MILLIS);
-            } catch (ConnectException refused) {
-                // By the machine itself: nothing listens there yet.
-            } catch (IOException e) {
-                throw new EnvironmentException(
-                        machine.host() + ": clients on this machine do not reach " + machine.address() + ":"
-                                + SshMachine.CLIENT_PORT + " (" + e.getMessage() + "); open that port in the firewall",
-                        e);
+            List<String> found = problems.getOrDefault(machine.host(), List.of());
+            if (!found.isEmpty()) {
+                throw new EnvironmentException(machine.host() + ": " + found.get(0));
             }
         }
-        for (Node from : nodes) {
-            nodes.stream().filter(to -> to.compareTo(from) > 0).forEach(to -> requireOpenPorts(new Link(from, to)));
-        }
-    }
-
-    /** A probe waits less than a second, so a busy machine can miss one. */
-    private void requireOpenPorts(Link link) {
-        for (int i = 0; i < PROBES; i++) {
-            if (network.probe(List.of(link)).orElseThrow().answered() > 0) {
-                return;
-            }
-        }
-        throw new EnvironmentException(machine(link.from()).host() + " does not reach "
-                + machine(link.to()).host() + "; open the ports " + SshMachine.PROBE_PORT + " to "
-                + SshMachine.PEER_PORT + " between them");
     }
 
     /**

@@ -2,30 +2,38 @@ package io.schism.harness.environment.ssh;
 
 import io.schism.harness.environment.Finding;
 import io.schism.nemesis.FaultException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** What can be found out and done about the user's machines when no run uses them. Stateless. */
 public final class SshHosts {
     private SshHosts() {}
 
-    /** Whether each of them can have a node, and how to mend what is missing. Changes nothing there. */
+    /**
+     * Checks whether each host can run a node, without changing it. Returns one finding per usable host and one per
+     * problem, so that a command in a hint is the end of its text. Ports are probed between otherwise usable hosts.
+     */
     public static List<Finding> findings(List<String> hosts) {
         return findings(SshProgram.ofThisMachine(), hosts);
     }
 
     static List<Finding> findings(SshProgram ssh, List<String> hosts) {
         try (SshMachines machines = new SshMachines(ssh, hosts, host -> {})) {
-            return hosts.stream()
-                    .map(host -> {
-                        List<String> refusals = machines.refusals(host);
-                        return new Finding(
-                                host,
-                                refusals.isEmpty(),
-                                refusals.isEmpty()
-                                        ? machines.of(host).facts().description()
-                                        : String.join("; ", refusals));
-                    })
+            List<SshMachine> candidates = machines.all().stream()
+                    .filter(machine -> machines.refusals(machine.host()).isEmpty())
                     .toList();
+            Map<String, List<String>> blocked = PortCheck.problems(machines, candidates);
+            List<Finding> findings = new ArrayList<>();
+            for (String host : hosts) {
+                List<String> problems = blocked.getOrDefault(host, machines.refusals(host));
+                problems.forEach(problem -> findings.add(new Finding(host, false, problem)));
+                if (problems.isEmpty()) {
+                    findings.add(
+                            new Finding(host, true, machines.of(host).facts().description()));
+                }
+            }
+            return findings;
         }
     }
 

@@ -83,6 +83,20 @@ sleeper() {
   echo "$child"
 }
 
+# blocked_ports ADDRESS SECONDS PORT...: prints each port that neither accepts nor refuses a connection in time.
+blocked_ports() {
+  local port said
+  (
+    for port in "${@:3}"; do
+      {
+        said=$(LC_ALL=C timeout "$2" bash --norc --noprofile -c 'true >"/dev/tcp/$0/$1"' "$1" "$port" 2>&1) ||
+          [[ $said == *refused* ]] || echo "$port"
+      } &
+    done
+    wait
+  )
+}
+
 # round_trips ADDRESS PORT NUMBER: the microseconds until a port refuses, a line for each try.
 round_trips() {
   local i from

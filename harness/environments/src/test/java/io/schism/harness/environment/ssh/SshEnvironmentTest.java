@@ -8,6 +8,7 @@ import io.schism.harness.Await;
 import io.schism.harness.Needs;
 import io.schism.harness.clock.VdsoProbe;
 import io.schism.harness.environment.EnvironmentException;
+import io.schism.harness.environment.Finding;
 import io.schism.nemesis.target.ClockControl;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment;
@@ -210,6 +211,27 @@ final class SshEnvironmentTest {
             assertThat(SshHosts.clean(new SshProgram(machines.ssh()), List.of("m1")))
                     .containsExactly("m1: left alone, because run " + DoomedHarness.RUN + " still uses it");
             assertThat(first.lost()).isEmpty();
+        }
+    }
+
+    @Test
+    void reportsPortsThatAFirewallBlocks() throws IOException, InterruptedException {
+        List<String> hosts = List.of("m1", "m2");
+        assertThat(SshHosts.findings(new SshProgram(machines.ssh()), hosts)).allMatch(Finding::works);
+        machines.run(
+                "m2",
+                "nft 'add table inet wall; add chain inet wall input { type filter hook input priority 0; };"
+                        + " add rule inet wall input tcp dport { 27379, 27380 } drop'");
+        try {
+            assertThat(SshHosts.findings(new SshProgram(machines.ssh()), hosts))
+                    .filteredOn(finding -> !finding.works())
+                    .map(finding -> finding.name() + ": " + finding.words())
+                    .satisfiesExactly(
+                            clients -> assertThat(clients).startsWith("m2: clients on this machine cannot reach"),
+                            peers -> assertThat(peers).contains("m2: m1 cannot reach", "on TCP 27379, 27380;"));
+            assertThatThrownBy(() -> environment("m1", "m2")).hasMessageContaining("m2: clients on this machine");
+        } finally {
+            machines.run("m2", "nft delete table inet wall");
         }
     }
 

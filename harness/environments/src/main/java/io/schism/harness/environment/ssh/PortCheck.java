@@ -1,0 +1,65 @@
+package io.schism.harness.environment.ssh;
+
+import io.schism.nemesis.FaultException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Checks that no firewall blocks the ports of a run, which would look like a fault that never heals. A refused
+ * connection counts as reachable, because nothing listens yet.
+ */
+final class PortCheck {
+    private static final int TIMEOUT_SECONDS = 3;
+
+    private PortCheck() {}
+
+    /** Returns, for each of the given hosts, who cannot reach which of its ports; an empty list if all are open. */
+    static Map<String, List<String>> problems(SshMachines machines, List<SshMachine> checked) {
+        Map<String, List<String>> problems = new ConcurrentHashMap<>();
+        machines.onEach(checked, target -> {
+            List<String> found = new ArrayList<>();
+            try (Socket socket = new Socket()) {
+                socket.connect(new InetSocketAddress(target.address(), SshMachine.CLIENT_PORT), TIMEOUT_SECONDS * 1000);
+            } catch (ConnectException refused) {
+                // The host itself responded.
+            } catch (IOException e) {
+                found.add("clients on this machine cannot reach " + target.address() + ":" + SshMachine.CLIENT_PORT
+                        + " (" + e.getMessage() + "); open that port in the firewall");
+            }
+            for (SshMachine source : checked) {
+                if (!source.host().equals(target.host())) {
+                    found.addAll(problems(source, target));
+                }
+            }
+            problems.put(target.host(), found);
+        });
+        return problems;
+    }
+
+    private static List<String> problems(SshMachine source, SshMachine target) {
+        try {
+            List<String> blocked = source.run(
+                            "blocked_ports",
+                            target.address(),
+                            TIMEOUT_SECONDS,
+                            SshMachine.PROBE_PORT,
+                            SshMachine.CLIENT_PORT,
+                            SshMachine.PEER_PORT)
+                    .lines()
+                    .sorted()
+                    .toList();
+            return blocked.isEmpty()
+                    ? List.of()
+                    : List.of(source.host() + " cannot reach " + target.address() + " on TCP "
+                            + String.join(", ", blocked) + "; allow that in the firewall");
+        } catch (FaultException e) {
+            return List.of("its ports could not be probed from " + source.host() + ": " + e.getMessage());
+        }
+    }
+}
