@@ -74,14 +74,15 @@ final class ContainerFactory {
     /** Starts the side container of a node. */
     Pod pod(Node node) {
         int clientPort = freePort();
-        GenericContainer<?> side = container(options.podImage(), node + "-side", () -> {}, command -> {
-                    ExposedPort inside = ExposedPort.tcp(DockerOptions.CLIENT_PORT);
-                    command.withExposedPorts(inside).withHostName(node.name());
-                    hostConfig(command)
-                            .withCapAdd(Capability.NET_ADMIN, Capability.NET_RAW)
-                            .withPortBindings(
-                                    new PortBinding(Ports.Binding.bindIpAndPort("127.0.0.1", clientPort), inside));
-                })
+        GenericContainer<?> side = container(
+                        options.podImage(), node + DockerCleanup.SIDECAR_SUFFIX, () -> {}, command -> {
+                            ExposedPort inside = ExposedPort.tcp(DockerOptions.CLIENT_PORT);
+                            command.withExposedPorts(inside).withHostName(node.name());
+                            hostConfig(command)
+                                    .withCapAdd(Capability.NET_ADMIN, Capability.NET_RAW)
+                                    .withPortBindings(new PortBinding(
+                                            Ports.Binding.bindIpAndPort("127.0.0.1", clientPort), inside));
+                        })
                 .withNetwork(network)
                 .withNetworkAliases(node.name())
                 .withCommand("sleep", "infinity");
@@ -173,7 +174,7 @@ final class ContainerFactory {
                     .withCapDrop(Capability.ALL)
                     .withCapAdd(Capability.SYS_PTRACE);
             String id = client.createContainerCmd(options.podImage())
-                    .withName("schism-" + options.run() + "-" + name + "-clock")
+                    .withName("schism-" + options.run() + "-" + name + DockerCleanup.TRACER_SUFFIX)
                     .withLabels(DockerCleanup.labels(options.run()))
                     .withCmd("sleep", "infinity")
                     .withHostConfig(limits)

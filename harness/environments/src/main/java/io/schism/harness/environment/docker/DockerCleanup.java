@@ -11,6 +11,7 @@ import io.schism.nemesis.DaemonThread;
 import io.schism.nemesis.Polling;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +27,9 @@ import java.util.concurrent.TimeoutException;
  * that is restarting. Safe for several threads.
  */
 public final class DockerCleanup {
+    static final String SIDECAR_SUFFIX = "-side";
+    static final String TRACER_SUFFIX = "-clock";
+
     /** Tells apart two harnesses whose runs have the same name, because they began in the same second with the same seed. */
     private static final String OWNER_LABEL = "io.schism.harness";
 
@@ -114,10 +118,12 @@ public final class DockerCleanup {
     }
 
     private void removeOnce(List<String> labels, List<String> gone) {
-        for (Container container : client.listContainersCmd()
+        List<Container> containers = new ArrayList<>(client.listContainersCmd()
                 .withShowAll(true)
                 .withLabelFilter(labels)
-                .exec()) {
+                .exec());
+        containers.sort(Comparator.comparingInt(container -> removalRank(String.join(",", container.getNames()))));
+        for (Container container : containers) {
             unlessGone(() -> client.removeContainerCmd(container.getId())
                     .withForce(true)
                     .withRemoveVolumes(true)
@@ -135,6 +141,17 @@ public final class DockerCleanup {
             unlessGone(() -> client.removeVolumeCmd(volume.getName()).exec());
             gone.add("volume " + volume.getName());
         }
+    }
+
+    /**
+     * Orders containers, by name, so that each is removed before the one whose namespace it joined: tracers, then nodes,
+     * then sidecars. Podman refuses to remove a container that another depends on.
+     */
+    static int removalRank(String name) {
+        if (name.endsWith(TRACER_SUFFIX)) {
+            return 0;
+        }
+        return name.endsWith(SIDECAR_SUFFIX) ? 2 : 1;
     }
 
     /** The labels by which the things of a run are found. */
