@@ -17,6 +17,19 @@ final class HttpReply {
     static final String TEXT = "text/plain; charset=utf-8";
     static final String JSON = "application/json; charset=utf-8";
 
+    /** For pages that this server renders; each carries its own policy as well. */
+    private static final String OWN_PAGE_POLICY = "frame-ancestors 'none'";
+
+    /**
+     * For pages read from disk, which may come from another person's run. Their inline scripts run in an opaque origin,
+     * so they can draw charts but cannot read other runs or load anything.
+     */
+    private static final String STORED_PAGE_POLICY = "sandbox allow-scripts; default-src 'none';"
+            + " script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:; base-uri 'none';"
+            + " form-action 'none'; frame-ancestors 'none'";
+
+    private static final String DATA_POLICY = "sandbox; default-src 'none'; frame-ancestors 'none'";
+
     private static final int OK = 200;
     private static final int NOT_FOUND = 404;
     private static final long UNKNOWN_LENGTH = 0; // to HttpExchange: chunked
@@ -49,7 +62,13 @@ final class HttpReply {
 
     private static void send(HttpExchange exchange, int status, String type, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        send(exchange, status, type, bytes.length, out -> out.write(bytes));
+        send(
+                exchange,
+                status,
+                type,
+                type.equals(HTML) ? OWN_PAGE_POLICY : DATA_POLICY,
+                bytes.length,
+                out -> out.write(bytes));
     }
 
     /**
@@ -58,10 +77,10 @@ final class HttpReply {
      * @param length in bytes; negative when it is not known
      */
     static void file(HttpExchange exchange, String type, long length, Body body) throws IOException {
-        send(exchange, OK, type, length, body);
+        send(exchange, OK, type, type.equals(HTML) ? STORED_PAGE_POLICY : DATA_POLICY, length, body);
     }
 
-    private static void send(HttpExchange exchange, int status, String type, long length, Body body)
+    private static void send(HttpExchange exchange, int status, String type, String policy, long length, Body body)
             throws IOException {
         Headers headers = exchange.getResponseHeaders();
         headers.set("Content-Type", type);
@@ -69,9 +88,7 @@ final class HttpReply {
         headers.set("Cross-Origin-Resource-Policy", "same-origin");
         headers.set("Cache-Control", "no-store");
         headers.set("Referrer-Policy", "no-referrer");
-        headers.set(
-                "Content-Security-Policy",
-                type.equals(HTML) ? "frame-ancestors 'none'" : "sandbox; default-src 'none'; frame-ancestors 'none'");
+        headers.set("Content-Security-Policy", policy);
         if (exchange.getRequestMethod().equals("HEAD")) {
             exchange.sendResponseHeaders(status, NO_BODY);
             return;

@@ -102,7 +102,7 @@ final class RunFiles {
         }
     }
 
-    /** Only our own pages are served as HTML. Files of the tested system are plain text, whatever their name. */
+    /** Returns HTML only for paths where Schism writes a page. Files of the tested system are always plain text. */
     private static String type(Path path) {
         String name = path.toString().replace('\\', '/');
         if (OURS.matcher(name).matches()) {

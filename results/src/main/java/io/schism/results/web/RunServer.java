@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 
 /**
  * Shows a directory of runs to browsers on this machine: a list with filters, reports, files, a zip of each run, two runs side by side, the
@@ -27,7 +28,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class RunServer implements AutoCloseable {
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
-    private static final int THREADS = 4;
+    /** Any port is accepted, because a tunnel changes it; DNS rebinding depends on the name alone. */
+    private static final Pattern LOCAL_HOST = Pattern.compile("(?i)(127\\.0\\.0\\.1|localhost|\\[::1])(:\\d+)?");
+
     private static final Set<String> METHODS = Set.of("GET", "HEAD");
 
     private final RunStore store;
@@ -56,7 +59,8 @@ public final class RunServer implements AutoCloseable {
                     e);
         }
         AtomicInteger number = new AtomicInteger();
-        ExecutorService threads = Executors.newFixedThreadPool(THREADS, task -> {
+        // HttpServer reads a request on a pool thread, so a few stalled clients would exhaust a fixed pool.
+        ExecutorService threads = Executors.newCachedThreadPool(task -> {
             Thread thread = new Thread(task, "serve-" + number.incrementAndGet());
             thread.setDaemon(true);
             return thread;
@@ -80,10 +84,7 @@ public final class RunServer implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         try (exchange) {
             String host = exchange.getRequestHeaders().getFirst("Host");
-            // Browsers leave the usual port out.
-            String named = host == null || host.contains(":") ? host : host + ":80";
-            if (named == null
-                    || !Set.of("127.0.0.1:" + port(), "localhost:" + port()).contains(named)) {
+            if (host == null || !LOCAL_HOST.matcher(host).matches()) {
                 HttpReply.text(exchange, HttpReply.FORBIDDEN, "open this server as 127.0.0.1 or localhost");
                 return;
             }

@@ -187,6 +187,41 @@ class RunServerTest {
     }
 
     @Test
+    void sandboxesStoredReports() throws IOException {
+        String response = get("/runs/" + ID + "/report.html");
+
+        assertThat(response.substring(0, response.indexOf("\r\n\r\n")))
+                .contains("sandbox allow-scripts; default-src 'none'")
+                .doesNotContain("allow-same-origin");
+        assertThat(get("/")).as("the filter form needs its origin").doesNotContain("sandbox");
+    }
+
+    @Test
+    void acceptsLoopbackNamesWithAnyPort() throws IOException {
+        assertThat(text("GET / HTTP/1.0\r\nHost: localhost:9999\r\n\r\n")).startsWith("HTTP/1.1 200 ");
+        assertThat(text("GET / HTTP/1.0\r\nHost: localhost.evil.example:9999\r\n\r\n"))
+                .startsWith("HTTP/1.1 403 ");
+    }
+
+    @Test
+    void respondsWhileOtherRequestsAreIncomplete() throws IOException {
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (int i = 0; i < 16; i++) {
+                Socket socket = new Socket("127.0.0.1", server.address().getPort());
+                stalled.add(socket);
+                socket.getOutputStream().write("GET / HT".getBytes(StandardCharsets.UTF_8));
+            }
+
+            assertThat(get("/")).startsWith("HTTP/1.1 200 ");
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
     void saysInOneLineThatAPortIsTaken() {
         int port = server.address().getPort();
 
