@@ -82,7 +82,7 @@ final class MaelstromSystem implements TestedSystem {
      */
     @Override
     public void prepare(Path runDirectory) {
-        String program = options.program()
+        String program = program()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "--system maelstrom tests your own program; name it, such as --node ./my_node.py"));
         Path file = Path.of(program);
@@ -101,7 +101,7 @@ final class MaelstromSystem implements TestedSystem {
 
     @Override
     public Launch launch(Site site, List<Site> all) {
-        List<String> command = new ArrayList<>(List.of(options.program().orElseThrow()));
+        List<String> command = new ArrayList<>(List.of(program().orElseThrow()));
         command.addAll(arguments());
         if (!settings.get(MaelstromType.KEEP_DISK)) {
             empty(Path.of(site.dataDirectory()));
@@ -113,6 +113,10 @@ final class MaelstromSystem implements TestedSystem {
                 Map.of("SCHISM_DATA", site.dataDirectory()),
                 List.of(),
                 Optional.of(process -> running.put(site.node(), streams(site, process, nodes))));
+    }
+
+    private Optional<String> program() {
+        return options.program().map(name -> Scripts.resolve(name, Path.of(".")));
     }
 
     private static void empty(Path directory) {

@@ -15,6 +15,18 @@ final class Scripts {
 
     private Scripts() {}
 
+    /**
+     * Resolves a program name without a slash against the working directory, as Maelstrom does. The PATH is used only if
+     * there is no such file, or if the file is not executable and the PATH has the program.
+     */
+    static String resolve(String program, Path workingDirectory) {
+        Path local = workingDirectory.resolve(program);
+        boolean useLocal = !program.contains("/")
+                && Files.isRegularFile(local)
+                && (Files.isExecutable(local) || SearchPath.find(program).isEmpty());
+        return useLocal ? local.toString() : program;
+    }
+
     /** Why this file cannot be run as a program and how to mend it, in one line; empty when it can, or nobody knows. */
     static Optional<String> refusal(Path file) {
         if (!Files.isExecutable(file)) {
