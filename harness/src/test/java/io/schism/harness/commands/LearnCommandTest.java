@@ -6,6 +6,7 @@ import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Wrapping;
 import io.schism.harness.lessons.Lesson;
 import io.schism.harness.lessons.LessonBook;
+import io.schism.results.report.CommandLine;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,6 +57,16 @@ class LearnCommandTest {
                 .contains("VALID. Every promise was kept.")
                 .containsPattern("\\d+ changes came too late and were refused");
         assertThat(run.out().lines()).allMatch(line -> line.length() <= 100 || line.startsWith("Look at it:"));
+    }
+
+    @Test
+    void neverBreaksACommand() {
+        String text = "Run ./schism clean --hosts a,b or ./schism bugs stale-read to see";
+
+        assertThat(Wrapping.wrapped(text, 6).lines())
+                .containsExactly("Run", "./schism clean --hosts a,b", "or", "./schism bugs stale-read", "to see");
+        assertThat(CommandLine.unbreakableParts(text))
+                .containsExactly("Run", "./schism clean --hosts a,b", "or", "./schism bugs stale-read", "to", "see");
     }
 
     @Test

@@ -266,7 +266,7 @@ public final class ConsoleSummary {
     private void paragraph(String name, String words, String mark) {
         StringBuilder line = new StringBuilder();
         String before = name;
-        for (String word : printable(words).split(" ")) {
+        for (String word : CommandLine.unbreakableParts(printable(words))) {
             if (INDENT + line.length() + word.length() > WIDTH && line.length() > 0) {
                 line(before, line, mark);
                 before = "";

@@ -1,5 +1,6 @@
 package io.schism.harness.commands.console;
 
+import io.schism.results.report.CommandLine;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,7 +60,7 @@ public final class Wrapping {
             return false;
         }
         if (last == ' ') {
-            return true;
+            return !CommandLine.isInsideCommand(text, at);
         }
         return (next >= IDEOGRAPHS || last >= IDEOGRAPHS) && CLOSING.indexOf(next) < 0 && OPENING.indexOf(last) < 0;
     }
