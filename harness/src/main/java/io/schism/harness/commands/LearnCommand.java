@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -83,7 +84,10 @@ final class LearnCommand extends Subcommand {
         print(out, own.say(lesson.seconds() == 0 ? "duration.none" : "duration", lesson.seconds()));
         try {
             LessonRuns laboratory = new LessonRuns(runs, own, out);
-            Play.Result result = new Play(lesson, phrases, new Console(own, out), laboratory).play();
+            Random random = new Random();
+            Play.Result result = new Play(
+                            lesson, phrases, new Console(own, out), laboratory, order -> order.shuffled(random))
+                    .play();
             result.points().ifPresent(points -> scores.add(lesson, points));
             return (result.shown() ? ExitCode.VALID : ExitCode.UNKNOWN).number();
         } catch (Left left) {

@@ -10,8 +10,8 @@ import io.schism.harness.lessons.Lesson.Scene;
 import io.schism.harness.lessons.Phrases.Phrase;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** One lesson, from its first question to its score. Used by one thread, once. */
 public final class Play {
@@ -22,6 +22,7 @@ public final class Play {
     private final Phrases phrases;
     private final Learner learner;
     private final Laboratory laboratory;
+    private final UnaryOperator<ChoiceOrder> shuffle;
     private int points;
     private boolean asked = true;
 
@@ -49,7 +50,18 @@ public final class Play {
         LessonResult attempt(OnServers experiment, int attempt);
     }
 
-    public Play(Lesson lesson, Phrases phrases, Learner learner, Laboratory laboratory) {
+    /**
+     * Creates a playthrough.
+     *
+     * @param shuffle reorders the choices of each question
+     */
+    public Play(
+            Lesson lesson,
+            Phrases phrases,
+            Learner learner,
+            Laboratory laboratory,
+            UnaryOperator<ChoiceOrder> shuffle) {
+        this.shuffle = shuffle;
         this.lesson = lesson;
         this.phrases = phrases.of(lesson);
         this.learner = learner;
@@ -83,14 +95,15 @@ public final class Play {
     }
 
     private boolean predict(Prediction scene) {
-        char answer = ask(scene, choices(scene.name()));
+        ChoiceOrder order = shuffle.apply(ChoiceOrder.of(scene, phrases));
+        char answer = ask(scene, order);
         Optional<LessonResult> seen = observe(scene.experiment());
         seen.ifPresent(observation -> {
             show(observation);
             boolean right = answer == scene.right();
             points += right ? 1 : 0;
             if (asked) {
-                tell(right ? "right" : "wrong", scene.right());
+                tell(right ? "right" : "wrong", order.label(scene.right()));
             }
             tell(scene.name() + ".why");
         });
@@ -99,8 +112,9 @@ public final class Play {
 
     /** A change that does not help costs a point, and another may be chosen. */
     private boolean mend(Remedy scene) {
+        ChoiceOrder order = shuffle.apply(ChoiceOrder.of(scene, phrases));
         while (true) {
-            char answer = ask(scene, scene.changes().size());
+            char answer = ask(scene, order);
             Experiment change = scene.change(answer);
             Optional<LessonResult> seen = observe(change);
             if (seen.isEmpty()) {
@@ -117,27 +131,19 @@ public final class Play {
         }
     }
 
-    private char ask(Scene scene, int choices) {
-        String letters = IntStream.range(0, choices)
-                .mapToObj(i -> (char) ('a' + i))
-                .map(letter -> "  " + letter + "  " + phrases.say(scene.name() + "." + letter))
+    /** Asks the question and returns the key of the chosen answer. */
+    private char ask(Scene scene, ChoiceOrder order) {
+        String choices = order.keys().stream()
+                .map(key -> "  " + order.label(key) + "  " + phrases.say(scene.name() + "." + key))
                 .collect(Collectors.joining("\n"));
         learner.read(phrases.say(scene.name() + ".question"));
-        learner.read(letters);
-        Optional<Character> answer = learner.choose(choices);
+        learner.read(choices);
+        Optional<Character> answer = learner.choose(order.keys().size());
         if (answer.isEmpty()) {
             asked = false;
-            tell("not-asked", scene.right());
+            tell("not-asked", order.label(scene.right()));
         }
-        return answer.orElse(scene.right());
-    }
-
-    private int choices(String scene) {
-        int count = 0;
-        while (phrases.has(scene + "." + (char) ('a' + count))) {
-            count++;
-        }
-        return count;
+        return answer.map(order::key).orElse(scene.right());
     }
 
     /**

@@ -70,7 +70,8 @@ class PhrasesTest {
                         lesson,
                         Phrases.in(language),
                         new Scripted(answers.toString(), read),
-                        (experiment, attempt) -> LessonResult.of(experiment.expected(), List.of()))
+                        (experiment, attempt) -> LessonResult.of(experiment.expected(), List.of()),
+                        order -> order)
                 .play();
 
         assertThat(result.shown()).isTrue();

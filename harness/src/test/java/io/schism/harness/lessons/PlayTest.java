@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** The frame of all lessons, with runs that end as the test says. */
@@ -27,6 +28,7 @@ class PlayTest {
 
     private final List<String> read = new ArrayList<>();
     private final List<Experiment> tried = new ArrayList<>();
+    private UnaryOperator<ChoiceOrder> shuffle = UnaryOperator.identity();
 
     @Test
     void countsAPointForEachRightAnswer() {
@@ -44,6 +46,17 @@ class PlayTest {
         assertThat(result.points()).contains(1);
         assertThat(tried).containsExactly(BROKEN, STILL_BROKEN, MENDED);
         assertThat(read).contains(ENGLISH.say("choose-again"));
+    }
+
+    @Test
+    void mapsShuffledLabelsBackToTheirChoices() {
+        shuffle = order -> new ChoiceOrder(order.keys().size() == 3 ? List.of('c', 'a', 'b') : List.of('b', 'a'));
+
+        Play.Result result = play("ca", Outcome.INVALID, Outcome.VALID);
+
+        assertThat(result.points()).contains(2);
+        assertThat(tried).containsExactly(BROKEN, MENDED);
+        assertThat(read).contains(ENGLISH.say("right", 'c')).anyMatch(text -> text.contains("  c  Version 7"));
     }
 
     @Test
@@ -92,10 +105,15 @@ class PlayTest {
     /** Plays with these answers, if any, and runs that end in this order. */
     private Play.Result play(String answers, Outcome... outcomes) {
         Deque<Outcome> next = new ArrayDeque<>(List.of(outcomes));
-        return new Play(LESSON, ENGLISH, new Scripted(answers, read), (experiment, attempt) -> {
-                    tried.add(experiment);
-                    return LessonResult.of(next.remove(), List.of());
-                })
+        return new Play(
+                        LESSON,
+                        ENGLISH,
+                        new Scripted(answers, read),
+                        (experiment, attempt) -> {
+                            tried.add(experiment);
+                            return LessonResult.of(next.remove(), List.of());
+                        },
+                        shuffle)
                 .play();
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.harness.reference;
 
+import io.schism.harness.lessons.ChoiceOrder;
 import io.schism.harness.lessons.Experiment;
 import io.schism.harness.lessons.Experiment.OnServers;
 import io.schism.harness.lessons.Experiment.Outcome;
@@ -13,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Random;
+import java.util.SplittableRandom;
 
 /** {@code docs/learn}: one page a lesson, and a list of them, written from the texts of the lessons. */
 public final class LessonPages {
@@ -55,14 +58,17 @@ public final class LessonPages {
                 .append("To play this lesson: `./schism learn %d`\n\n".formatted(lesson.number()))
                 .append(phrases.say("introduction"))
                 .append('\n');
+        // Random starts with similar values for consecutive seeds, so the lesson number is mixed first.
+        Random random = new Random(new SplittableRandom(lesson.number()).nextLong());
         for (Scene scene : lesson.scenes()) {
+            ChoiceOrder order = ChoiceOrder.of(scene, phrases).shuffled(random);
             page.append("\n## ").append(phrases.say(scene.name() + ".question")).append("\n\n");
-            for (char letter = 'a'; phrases.has(scene.name() + "." + letter); letter++) {
-                page.append("- **%s** %s\n".formatted(letter, phrases.say(scene.name() + "." + letter)));
+            for (char letter : order.keys()) {
+                page.append("- **%s** %s\n".formatted(order.label(letter), phrases.say(scene.name() + "." + letter)));
             }
             page.append("\n<details><summary>What happens</summary>\n");
             if (scene instanceof Prediction prediction) {
-                page.append("\nThe answer is **%s**. ".formatted(scene.right()))
+                page.append("\nThe answer is **%s**. ".formatted(order.label(scene.right())))
                         .append(phrases.say(scene.name() + ".why"))
                         .append('\n')
                         .append(command(prediction.experiment()));
@@ -72,8 +78,9 @@ public final class LessonPages {
                 }
             } else {
                 Remedy remedy = (Remedy) scene;
-                for (char letter = 'a'; letter < 'a' + remedy.changes().size(); letter++) {
-                    page.append("\n**%s**%s: ".formatted(letter, letter == scene.right() ? " is right" : ""))
+                for (char letter : order.keys()) {
+                    page.append("\n**%s**%s: "
+                                    .formatted(order.label(letter), letter == scene.right() ? " is right" : ""))
                             .append(phrases.say(scene.name() + "." + letter + ".why"))
                             .append('\n')
                             .append(command(remedy.changes().get(letter - 'a')));
