@@ -52,6 +52,7 @@ final class PortCheck {
                             SshMachine.CLIENT_PORT,
                             SshMachine.PEER_PORT)
                     .lines()
+                    .filter(line -> line.matches("\\d+")) // the ssh client can add messages of its own
                     .sorted()
                     .toList();
             return blocked.isEmpty()
