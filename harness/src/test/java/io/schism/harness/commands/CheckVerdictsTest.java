@@ -96,7 +96,7 @@ class CheckVerdictsTest {
     @CsvSource(delimiter = '|', textBlock = """
             --model register          | 0 write [0 4] -> [0 4]; 0 write [1 2] -> [1 2]; 0 read [0 nil] -> [0 4]        | operation 4, so the values hold keys; add --independent
             --model list-append       | 0 txn [0 [[:r 1 nil]]] -> [0 [[:r 1 nil]]]                                     | operation 0, so the values hold keys; add --independent
-            --budget 60s              | 0 add 10 -> 10; 0 add 11 -> 11; 1 read nil -> !                                | no read succeeded
+            --budget 60s              | 0 add 10 -> 10; 0 add 11 -> 11; 1 read nil -> !                                | the set was never read
             --model set               | 0 add 10 -> 10; 1 read nil -> !                                                | no read succeeded
             --model set               | 0 add 10 -> 10                                                                 | the history has no read
             --model register          | 0 write 1 -> ?; 1 read nil -> nil                                              | no write succeeded

@@ -87,7 +87,7 @@ final class HistoryChecking {
         if (!plain) {
             return result;
         }
-        Optional<String> unknownOperations = ModelFit.unknownOperations(result.checker(), history);
+        Optional<String> unknownOperations = ModelFit.unknownOperations(modelOf(result), history);
         if (unknownOperations.isPresent() && (guessed || result.verdict() == Verdict.UNKNOWN)) {
             return CheckResult.unknown(result.checker(), unknownOperations.get());
         }
@@ -101,6 +101,11 @@ final class HistoryChecking {
             }
         }
         return result;
+    }
+
+    /** Returns the model's name. A workload can share its name with a model that has other operations. */
+    private String modelOf(CheckResult result) {
+        return request.workload() != null ? result.checker() : requireNonNull(name);
     }
 
     /** Guesses the model and returns whether there is one. */
@@ -164,7 +169,7 @@ final class HistoryChecking {
             return invalid;
         }
         return option.map(hint -> invalid.reason() + "; " + hint + " (--model " + name + " rules that out)")
-                .or(() -> ModelFit.otherShape(invalid.checker(), history))
+                .or(() -> ModelFit.otherShape(modelOf(invalid), history))
                 .map(reason -> CheckResult.unknown(invalid.checker(), reason))
                 .orElse(invalid);
     }
