@@ -38,6 +38,7 @@ final class Anomalies {
     private final IsolationOptions options;
     private final Map<String, Integer> counts = new TreeMap<>();
     private final Map<String, List<Supplier<Evidence>>> shown = new LinkedHashMap<>();
+    private final List<String> violatedModels = new ArrayList<>();
 
     Anomalies(String checker, IsolationOptions options) {
         this.checker = checker;
@@ -58,6 +59,7 @@ final class Anomalies {
      * @param inference finds the dependencies, and the anomalies that are no cycles
      * @param edges where it puts the dependencies
      * @param explainer says why there is a dependency
+     * @param search looks for a version order if the known dependencies show no violation
      * @param figures further figures for the details, asked for in the end
      */
     CheckResult judge(
@@ -65,6 +67,7 @@ final class Anomalies {
             Runnable inference,
             DependencyGraph.Builder edges,
             Explainer explainer,
+            VersionOrderSearch search,
             Supplier<Map<String, @Nullable Object>> figures,
             BudgetMeter meter) {
         TransactionTable transactions = transcript.transactions();
@@ -87,6 +90,23 @@ final class Anomalies {
         if (cycles.timedOut()) {
             present.add(TIMEOUT);
         }
+        if (!present.contains(EMPTY) && present.stream().noneMatch(options.forbidden()::contains)) {
+            if (!options.uncheckedModels().isEmpty()) {
+                return CheckResult.unknown(
+                        checker,
+                        "this checker cannot check " + String.join(", ", options.uncheckedModels())
+                                + "; use a transactional model such as serializable or causal-cerone");
+            }
+            try {
+                search.refute(meter).ifPresent(refutation -> {
+                    add(VersionOrderSearch.ANOMALY, refutation::evidence);
+                    present.add(VersionOrderSearch.ANOMALY);
+                    violatedModels.addAll(refutation.models());
+                });
+            } catch (SpentException cause) {
+                return CheckResult.unknown(checker, "no version order was found or ruled out: " + cause.getMessage());
+            }
+        }
         return result(transactions, present, cycles.components(), cycles.largest(), figures.get(), "");
     }
 
@@ -106,12 +126,14 @@ final class Anomalies {
             Map<String, @Nullable Object> figures,
             String remark) {
         Set<String> forbidden = options.forbidden();
+        forbidden.add(VersionOrderSearch.ANOMALY);
         List<String> broken = present.stream().filter(forbidden::contains).toList();
         List<String> reported = present.stream()
                 .filter(anomaly -> forbidden.contains(anomaly) || UNDECIDED.contains(anomaly))
                 .toList();
-        Lattice.Boundary boundary =
-                reported.isEmpty() ? new Lattice.Boundary(List.of(), List.of()) : Lattice.boundary(present);
+        Lattice.Boundary boundary = reported.isEmpty()
+                ? new Lattice.Boundary(List.of(), List.of())
+                : Lattice.boundary(present, violatedModels);
         Verdict verdict = verdict(broken, reported);
 
         Map<String, @Nullable Object> details = new LinkedHashMap<>();

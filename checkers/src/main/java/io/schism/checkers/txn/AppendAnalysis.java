@@ -84,6 +84,34 @@ final class AppendAnalysis {
         return orders[key];
     }
 
+    /** Returns the order of the observed appends of each key. Committed appends that no read observed follow them. */
+    List<Observations.Chain> chains() {
+        List<Observations.Chain> chains = new ArrayList<>();
+        TransactionTable.ByKey byKey = transactions.byKey();
+        for (int key = 0; key < orders.length; key++) {
+            int[] writers = Arrays.stream(orders[key])
+                    .filter(mop -> mop >= 0)
+                    .map(mop -> transactions.owner()[mop])
+                    .toArray();
+            if (writers.length == 0) {
+                continue;
+            }
+            int witness = dialect.longestBy(key);
+            chains.add(new Observations.Chain(key, writers, "as the longest list shows", witness));
+            Set<Integer> placed = new HashSet<>();
+            Arrays.stream(writers).forEach(placed::add);
+            for (int i = byKey.start()[key]; i < byKey.start()[key + 1]; i++) {
+                int mop = byKey.mops()[i];
+                int owner = transactions.owner()[mop];
+                if (transactions.kind()[mop] == TransactionTable.WRITE && placed.add(owner)) {
+                    int[] pair = {writers[writers.length - 1], owner};
+                    chains.add(new Observations.Chain(key, pair, "the longest list has only the former", witness));
+                }
+            }
+        }
+        return chains;
+    }
+
     private void key(int key, int[] mops, int from, int to, boolean suspect) {
         if (place.length < to - from) {
             place = new int[Math.max(to - from, place.length * 2)];

@@ -51,6 +51,22 @@ public final class IsolationOptions {
         return forbidden;
     }
 
+    /** Returns the levels for which a valid history must have a version order. */
+    List<IsolationLevel> levels() {
+        return IsolationLevel.requiredBy(consistencyModels);
+    }
+
+    /** Returns the requested models that forbid no anomaly and that no other requested model includes. */
+    List<String> uncheckedModels() {
+        List<String> checked = consistencyModels.stream()
+                .filter(model -> !Lattice.forbiddenBy(List.of(model)).isEmpty())
+                .toList();
+        return consistencyModels.stream()
+                .filter(model -> !Lattice.includes(checked, model))
+                .sorted()
+                .toList();
+    }
+
     /** The order that the forbidden anomalies ask for. */
     Order order() {
         Set<String> forbidden = forbidden();
@@ -83,7 +99,8 @@ public final class IsolationOptions {
     }
 
     /** Code of the value with which every register begins; null when that is not known. */
-    @Nullable Long initialCode(Codes codes) {
+    @Nullable
+    Long initialCode(Codes codes) {
         return initial == null && !emptyAtStart ? null : (Long) codes.code(initial);
     }
 

@@ -196,8 +196,18 @@ final class Lattice {
         }
     }
 
+    /** Returns whether one of these models is the given one or a stronger one. */
+    static boolean includes(Collection<String> models, String model) {
+        return reachable(INCLUDES, canonical(models)).containsAll(canonical(List.of(model)));
+    }
+
     static Boundary boundary(Collection<String> anomalies) {
-        Set<String> broken = new TreeSet<>();
+        return boundary(anomalies, List.of());
+    }
+
+    /** Returns the boundary for some anomalies together with models that are known to be violated. */
+    static Boundary boundary(Collection<String> anomalies, Collection<String> violatedModels) {
+        Set<String> broken = canonical(violatedModels);
         for (String anomaly : impliedBy(anomalies)) {
             broken.addAll(FORBIDDEN_BY.getOrDefault(anomaly, List.of()));
         }

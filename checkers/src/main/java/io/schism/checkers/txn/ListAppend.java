@@ -9,6 +9,7 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.txn.AnomalyEvidence.Transcript;
 import io.schism.checkers.txn.TransactionTable.Codes;
 import io.schism.checkers.txn.TransactionTable.UnusableHistoryException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -18,7 +19,8 @@ import java.util.Objects;
  * with it every dependency of Adya's graph; a cycle is then a violation and its edges say which one. After K. Kingsbury, P. Alvaro, "Elle:
  * Inferring Isolation Anomalies from Experimental Observations" (VLDB 2020).
  *
- * <p>What is found is sound: an anomaly that is reported did happen. It is complete as far as the order of versions is known. {@code details} of the result:
+ * <p>What is found is sound: an anomaly that is reported did happen. Where the order of unobserved appends matters, as under snapshot
+ * isolation, the checker searches for one, like {@link RwRegister}. {@code details} of the result:
  * {@code anomalies} (names as Elle gives them, sorted), {@code not} (the weakest consistency models that do not hold), {@code alsoNot}
  * (stronger ones), {@code tolerated} (found, but allowed by the options), {@code counts} of each, {@code transactions}, {@code components}.
  *
@@ -60,11 +62,17 @@ public final class ListAppend implements Checker {
         DependencyGraph.Builder edges = new DependencyGraph.Builder(transactions.count(), meter);
         AppendAnalysis analysis =
                 new AppendAnalysis(transactions, dialect, transcript, anomalies, edges, options, meter);
+        // Unobserved appends can follow any topological order, so an acyclic graph already proves serializability.
+        List<IsolationLevel> levels = options.levels().stream()
+                .filter(level -> level.rule() != IsolationLevel.Rule.SERIAL)
+                .toList();
         return anomalies.judge(
                 transcript,
                 analysis::run,
                 edges,
                 new AppendEvidence.Explanations(transcript, dialect, analysis),
+                new VersionOrderSearch(
+                        transcript, levels, () -> Observations.of(transcript, analysis.chains(), true, meter)),
                 Map::of,
                 meter);
     }

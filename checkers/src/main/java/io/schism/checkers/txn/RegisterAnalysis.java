@@ -116,6 +116,32 @@ final class RegisterAnalysis {
         return known[keyNumber];
     }
 
+    /** Returns the pairs of writers that the assumptions order. */
+    List<Observations.Chain> chains() {
+        List<Observations.Chain> chains = new ArrayList<>();
+        String basis = "assuming "
+                + String.join(
+                        ", ", sources.stream().map(VersionSource::optionName).toList());
+        for (int k = 0; k < keys; k++) {
+            long[] pairs = known[k].pairs();
+            if (pairs.length > 0) {
+                key.load(k);
+                meter.occupy(pairs.length * 80L);
+            }
+            for (int i = 0; i < pairs.length; i++) {
+                int[] pair = {
+                    key.finalWriter(VersionEdges.earlier(pairs[i])), key.finalWriter(VersionEdges.later(pairs[i]))
+                };
+                long witnesses = known[k].witnesses()[i];
+                if (pair[0] != RegisterKey.NONE && pair[1] != RegisterKey.NONE) {
+                    chains.add(new Observations.Chain(
+                            k, pair, basis, VersionEdges.earlier(witnesses), VersionEdges.later(witnesses)));
+                }
+            }
+        }
+        return chains;
+    }
+
     /** The key's versions; valid until the next call. */
     RegisterKey load(int keyNumber) {
         key.load(keyNumber);

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * IsolationOptions.Builder#wfrKeys}, {@link IsolationOptions.Builder#transactionOrder}. They are assumptions: what is found under them is
  * as true as they are. After K. Kingsbury, P. Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations" (VLDB 2020).
  *
+ * <p>If the known dependencies show no violation, the checker searches for a version order that satisfies the
+ * consistency models. The history is valid if it finds one, and has the anomaly {@code no-version-order} if none exists.
+ *
  * <p>{@code details} of the result are those of {@link ListAppend} and {@code sources}, the assumptions that were used.
  *
  * <p>{@link io.schism.checkers.Verdict#UNKNOWN} when nothing relates any two transactions, when a value was written twice, when an operation
@@ -74,6 +77,10 @@ public final class RwRegister implements Checker {
                 analysis::run,
                 edges,
                 new RegisterEvidence.Explanations(transactions, analysis),
+                new VersionOrderSearch(
+                        transcript,
+                        options.levels(),
+                        () -> Observations.of(transcript, analysis.chains(), false, meter)),
                 () -> Map.of(
                         "sources",
                         analysis.sources().stream()

@@ -184,7 +184,7 @@ class RwRegisterTest {
         CheckResult plain = RwRegister.ofDefaults().check(history, BUDGET);
         CheckResult result = new RwRegister(ordered).check(history, BUDGET);
 
-        assertThat(plain.verdict()).isEqualTo(Verdict.VALID);
+        assertThat(listed(plain, "anomalies")).containsExactly("no-version-order");
         assertThat(listed(result, "anomalies")).containsExactly("G-single-item");
         assertThat(result.evidence().get(0).explanation()).contains("which came later (known from transaction-order)");
     }

@@ -1,0 +1,115 @@
+package io.schism.checkers.txn;
+
+import io.schism.checkers.BudgetMeter;
+import java.util.Arrays;
+
+/**
+ * The external reads and the installed versions of the members of some {@link Observations}. Transactions are numbered
+ * by their index among the members. Each key has an initial version, and one version for each member that wrote it.
+ */
+final class Accesses {
+    static final int NONE = -1;
+
+    final int transactions;
+    /** The number of keys. Version {@code k < keys} is the initial version of key {@code k}. */
+    final int keys;
+    /** Transaction {@code t} wrote the versions from {@code firstWrite[t]} to {@code firstWrite[t + 1] - 1}. */
+    final int[] firstWrite;
+    /** The same for its reads, in program order. */
+    final int[] firstRead;
+
+    private final IntList key = new IntList(64);
+    private final IntList writer = new IntList(64);
+    private final IntList returned = new IntList(64);
+    private final IntList reader = new IntList(64);
+    private final IntList previousRead = new IntList(64);
+    private final int[] lastRead;
+    private final LongIndex versions = new LongIndex();
+
+    Accesses(Observations observed, BudgetMeter meter) {
+        TransactionTable table = observed.table();
+        int[] members = observed.members();
+        transactions = members.length;
+        keys = table.codes().keyCount();
+        firstWrite = new int[transactions + 1];
+        firstRead = new int[transactions + 1];
+        versions.begin(transactions);
+        for (int k = 0; k < keys; k++) {
+            key.add(k);
+            writer.add(NONE);
+        }
+        for (int t = 0; t < transactions; t++) {
+            firstWrite[t] = key.size();
+            for (int mop = table.first()[members[t]]; mop < table.end()[members[t]]; mop++) {
+                int k = table.key()[mop];
+                if (table.kind()[mop] == TransactionTable.WRITE && versions.get(id(members[t], k)) < 0) {
+                    versions.put(id(members[t], k), key.size());
+                    key.add(k);
+                    writer.add(t);
+                }
+            }
+            meter.work(4);
+        }
+        firstWrite[transactions] = key.size();
+        lastRead = new int[key.size()];
+        Arrays.fill(lastRead, NONE);
+        for (int t = 0; t < transactions; t++) {
+            for (int mop = table.first()[members[t]]; mop < table.end()[members[t]]; mop++) {
+                int source = observed.source()[mop];
+                int version = source == Observations.INITIAL ? table.key()[mop] : version(source, table.key()[mop]);
+                if (version >= 0) {
+                    previousRead.add(lastRead[version]);
+                    lastRead[version] = returned.size();
+                    returned.add(version);
+                    reader.add(t);
+                }
+            }
+            firstRead[t + 1] = returned.size();
+            meter.work(4);
+        }
+        meter.occupy(transactions * 8L + key.size() * 64L + returned.size() * 16L);
+    }
+
+    private static long id(int tableNumber, int key) {
+        return ((long) tableNumber << 32) | key;
+    }
+
+    /** Returns the version that a transaction, by its number in the table, wrote; negative if it is not a member. */
+    int version(int tableNumber, int ofKey) {
+        return versions.get(id(tableNumber, ofKey));
+    }
+
+    int versions() {
+        return key.size();
+    }
+
+    boolean initial(int version) {
+        return version < keys;
+    }
+
+    int key(int version) {
+        return key.get(version);
+    }
+
+    /** Returns the transaction that wrote a version, or {@link #NONE} for an initial one. */
+    int writer(int version) {
+        return writer.get(version);
+    }
+
+    /** Returns the version that a read returned. */
+    int returned(int read) {
+        return returned.get(read);
+    }
+
+    int[] readers(int version) {
+        IntList readers = new IntList(4);
+        for (int read = lastRead[version]; read != NONE; read = previousRead.get(read)) {
+            readers.add(reader.get(read));
+        }
+        return readers.toArray();
+    }
+
+    boolean readOnly(int transaction) {
+        return firstWrite[transaction] == firstWrite[transaction + 1];
+    }
+}

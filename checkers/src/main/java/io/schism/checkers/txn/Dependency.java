@@ -1,0 +1,30 @@
+package io.schism.checkers.txn;
+
+/**
+ * An edge of a {@link Polygraph}. Transactions and versions are numbered as in {@link Accesses}.
+ *
+ * @param subject what the edge is about; see {@link Kind}
+ * @param literal the order of two versions that the edge assumes, or 0 if it always holds
+ */
+record Dependency(Kind kind, int from, int to, int subject, int literal) {
+    enum Kind {
+        /** {@code to} read the version {@code subject}, which {@code from} wrote. */
+        WR,
+        /** {@code to} overwrote the version {@code subject}, which {@code from} wrote. */
+        WW,
+        /** {@code to} overwrote the version {@code subject}, which {@code from} read. */
+        RW,
+        /** {@code from} precedes {@code to} in the {@link Observations.Chain} with the index {@code subject}. */
+        KNOWN_WW,
+        /** One process ran {@code from} before {@code to}. */
+        PROCESS,
+        /** {@code from} completed before the invocation of {@code to}, and so before all later invocations. */
+        COMPLETED,
+        /** {@code to} is the next invocation after {@code from}. */
+        NEXT_INVOCATION,
+        /** The transaction starts after its invocation. */
+        INVOKED,
+        /** The transaction starts before it commits. */
+        RUNS
+    }
+}

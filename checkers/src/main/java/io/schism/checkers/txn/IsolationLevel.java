@@ -1,0 +1,93 @@
+package io.schism.checkers.txn;
+
+import io.schism.checkers.txn.DependencyCycle.Order;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+
+/**
+ * The consistency models that constrain the version order. The definitions are those of Cerone, Bernardi and Gotsman,
+ * "A Framework for Transactional Consistency Models with Atomic Visibility" (CONCUR 2015), and of Bailis et al.,
+ * "Highly Available Transactions" (VLDB 2013).
+ *
+ * <p>Read committed and weaker models need no search: if the known dependencies have no cycle, every topological order
+ * of them is a valid version order.
+ */
+enum IsolationLevel {
+    STRICT_SERIALIZABLE(Rule.SERIAL, Order.REALTIME, "strict-serializable"),
+    SESSION_SERIALIZABLE(Rule.SERIAL, Order.PROCESS, "strong-session-serializable"),
+    /** Without predicate reads, Adya's repeatable read is serializability. */
+    SERIALIZABLE(Rule.SERIAL, Order.NONE, "serializable", "repeatable-read"),
+    STRONG_SNAPSHOT(Rule.SNAPSHOT, Order.REALTIME, "strong-snapshot-isolation"),
+    SESSION_SNAPSHOT(Rule.SNAPSHOT, Order.PROCESS, "strong-session-snapshot-isolation"),
+    SNAPSHOT(Rule.SNAPSHOT, Order.NONE, "snapshot-isolation"),
+    PREFIX(Rule.SNAPSHOT, Order.NONE, "prefix"),
+    /** Both models forbid exactly the cycles with at most one anti-dependency. */
+    PARALLEL_SNAPSHOT(Rule.TRANSITIVE, Order.NONE, "parallel-snapshot-isolation", "consistent-view"),
+    CAUSAL(Rule.TRANSITIVE, Order.NONE, "causal-cerone"),
+    UPDATE_ATOMIC(Rule.ATOMIC, Order.NONE, "update-atomic"),
+    READ_ATOMIC(Rule.ATOMIC, Order.NONE, "read-atomic"),
+    MONOTONIC_ATOMIC_VIEW(Rule.MONOTONIC, Order.NONE, "monotonic-atomic-view");
+
+    /** Which writes a read must not miss. */
+    enum Rule {
+        /** All that committed before the transaction. */
+        SERIAL,
+        /** All that committed before the transaction started. */
+        SNAPSHOT,
+        /** Those of every transaction that it observed, directly or through others. */
+        TRANSITIVE,
+        /** Those of every transaction that it observed directly. */
+        ATOMIC,
+        /** Those of every transaction that one of its earlier reads observed. */
+        MONOTONIC
+    }
+
+    private final Rule rule;
+    private final Order order;
+
+    @SuppressWarnings("ImmutableEnumChecker")
+    private final List<String> models;
+
+    IsolationLevel(Rule rule, Order order, String... models) {
+        this.rule = rule;
+        this.order = order;
+        this.models = List.of(models);
+    }
+
+    /** Returns the strongest levels that the given consistency models include. */
+    static List<IsolationLevel> requiredBy(Collection<String> models) {
+        List<IsolationLevel> all = Arrays.stream(values())
+                .filter(level -> level.models.stream().anyMatch(model -> Lattice.includes(models, model)))
+                .toList();
+        return all.stream()
+                .filter(level -> all.stream().noneMatch(other -> other != level && other.includes(level)))
+                .toList();
+    }
+
+    boolean includes(IsolationLevel other) {
+        return Lattice.includes(List.of(model()), other.model());
+    }
+
+    /** Returns whether a transaction observes all earlier writers of the keys that it writes. */
+    boolean ordersWriters() {
+        return this != PREFIX && this != CAUSAL && this != READ_ATOMIC && this != MONOTONIC_ATOMIC_VIEW;
+    }
+
+    Rule rule() {
+        return rule;
+    }
+
+    Order order() {
+        return order;
+    }
+
+    String model() {
+        return models.get(0);
+    }
+
+    /** Returns the models that a history violates if it has no version order at this level. */
+    List<String> models() {
+        return models;
+    }
+}

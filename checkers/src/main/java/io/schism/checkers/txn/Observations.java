@@ -1,0 +1,117 @@
+package io.schism.checkers.txn;
+
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * What a history shows about its committed transactions: the input of the search for a version order.
+ *
+ * <p>An indeterminate transaction counts as committed if one of its writes was read. Otherwise it counts as aborted,
+ * which only removes constraints.
+ *
+ * @param members the committed transactions under consideration, ascending
+ * @param source for each micro-operation the transaction that it read from, {@link #INITIAL} or {@link #NONE}
+ * @param readBy for each transaction one that read from it, or {@link #NONE}
+ * @param chains the parts of the version order that are already known
+ * @param lists whether a read also observes all versions before the one that it returns
+ */
+@SuppressWarnings("ArrayRecordComponent")
+record Observations(
+        TransactionTable table, int[] members, int[] source, int[] readBy, List<Chain> chains, boolean lists) {
+    /** The state of a key before its first write. */
+    static final int INITIAL = -1;
+    /** Not a read of another transaction's write. */
+    static final int NONE = -2;
+
+    /**
+     * Transactions that are known to have written a key in this order.
+     *
+     * @param basis how the order is known, for the evidence
+     * @param witnesses the transactions that show it
+     */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Chain(int key, int[] writers, String basis, int... witnesses) {}
+
+    /** Collects the observations of a history that has no aborted, intermediate or unwritten reads. */
+    static Observations of(Transcript transcript, List<Chain> chains, boolean lists, BudgetMeter meter) {
+        TransactionTable table = transcript.transactions();
+        meter.occupy(table.key().length * 8L + table.count() * 8L);
+        int[] source = new int[table.key().length];
+        int[] readBy = new int[table.count()];
+        Arrays.fill(source, NONE);
+        Arrays.fill(readBy, NONE);
+        TransactionTable.ByKey byKey = table.byKey();
+        LongIndex writers = new LongIndex();
+        for (int key = 0; key < table.codes().keyCount(); key++) {
+            int[] mops = Arrays.copyOfRange(byKey.mops(), byKey.start()[key], byKey.start()[key + 1]);
+            meter.work(mops.length);
+            writers.begin(mops.length);
+            for (int mop : mops) {
+                if (table.kind()[mop] == TransactionTable.WRITE) {
+                    writers.put(table.value()[mop], table.owner()[mop]);
+                }
+            }
+            int lastWriter = NONE;
+            for (int mop : mops) {
+                int owner = table.owner()[mop];
+                if (table.kind()[mop] == TransactionTable.WRITE) {
+                    lastWriter = owner;
+                } else if (table.kind()[mop] == TransactionTable.READ && (lists || lastWriter != owner)) {
+                    int writer = writers.get(table.value()[mop]);
+                    if (writer == owner && lists) {
+                        writer = lastOtherAppender(transcript, mop, writers);
+                    }
+                    if (writer == LongIndex.ABSENT) {
+                        source[mop] = INITIAL;
+                    } else if (writer != owner) {
+                        source[mop] = writer;
+                        readBy[writer] = owner;
+                    }
+                }
+            }
+        }
+        for (Chain chain : lists ? chains : List.<Chain>of()) {
+            // The last writer of a chain was either read directly or not at all.
+            for (int i = 0; i + 1 < chain.writers().length; i++) {
+                readBy[chain.writers()[i]] = chain.witnesses()[0];
+            }
+        }
+        int[] committed = IntStream.range(0, table.count())
+                .filter(t -> table.ok(t) || (table.possible(t) && readBy[t] != NONE))
+                .toArray();
+        return new Observations(table, committed, source, readBy, chains, lists);
+    }
+
+    private static int lastOtherAppender(Transcript transcript, int mop, LongIndex writers) {
+        TransactionTable table = transcript.transactions();
+        List<?> list = transcript.valueOf(mop) instanceof List<?> read ? read : List.of();
+        for (int i = list.size() - 1; i >= 0; i--) {
+            int writer = writers.get(table.codes().code(list.get(i)));
+            if (writer != table.owner()[mop]) {
+                return writer;
+            }
+        }
+        return LongIndex.ABSENT;
+    }
+
+    /**
+     * Restricts the observations to some members. Reads from other transactions are then ignored, so a version order of
+     * the whole is also one of the part.
+     */
+    Observations restrictedTo(int[] some) {
+        List<Chain> kept = new ArrayList<>();
+        for (Chain chain : chains) {
+            int[] writers = Arrays.stream(chain.writers())
+                    .filter(writer -> Arrays.binarySearch(some, writer) >= 0)
+                    .toArray();
+            if (writers.length > 1) {
+                kept.add(new Chain(chain.key(), writers, chain.basis(), chain.witnesses()));
+            }
+        }
+        return new Observations(table, some, source, readBy, kept, lists);
+    }
+}

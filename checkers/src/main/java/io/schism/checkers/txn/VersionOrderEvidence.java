@@ -1,0 +1,168 @@
+package io.schism.checkers.txn;
+
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import io.schism.checkers.txn.Observations.Chain;
+import io.schism.checkers.txn.Polygraph.Conflict;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Explains why some transactions have no version order: cases that cover all orders, each with its cycle. */
+final class VersionOrderEvidence {
+    /** A longer proof cannot be checked by hand, so only its transactions are given. */
+    private static final int MOST_LINES = 100;
+
+    private static final int CASES_IN_SUMMARY = 2;
+
+    private final Transcript transcript;
+    private final Observations core;
+    private final IsolationLevel level;
+    private final Set<Integer> witnesses = new TreeSet<>();
+
+    VersionOrderEvidence(Transcript transcript, Observations core, IsolationLevel level) {
+        this.transcript = transcript;
+        this.core = core;
+        this.level = level;
+    }
+
+    Evidence explain(BudgetMeter meter) {
+        int[] members = core.members();
+        List<String> cases = members.length > MOST_LINES ? List.of() : cases(meter);
+        StringBuilder text = new StringBuilder("Let:\n");
+        for (int t = 0; t < members.length; t++) {
+            if (t < MOST_LINES) {
+                text.append("  " + name(t) + " = " + transcript.describe(members[t]) + "\n");
+            }
+            if (!core.table().ok(members[t])) {
+                witnesses.add(core.readBy()[members[t]]);
+            }
+        }
+        if (cases.isEmpty()) {
+            core.chains().forEach(chain -> Arrays.stream(chain.witnesses()).forEach(witnesses::add));
+            text.append("The solver ruled out every order of the writes of these " + members.length
+                    + " transactions. The proof is too long to show.\n");
+        } else {
+            text.append(
+                    "Every order of their writes leads to one of these cycles, which " + level.model() + " forbids:\n");
+            cases.forEach(line -> text.append("  - ").append(line).append(".\n"));
+        }
+        Arrays.stream(members).forEach(witnesses::remove);
+        if (!witnesses.isEmpty()) {
+            text.append("These transactions show which writes committed, and in which order:\n");
+            witnesses.stream().limit(MOST_LINES).forEach(t -> text.append("  " + transcript.describe(t) + "\n"));
+        }
+        String summary = "no order of the writes explains the reads of " + members.length + " transactions"
+                + cases.stream()
+                        .limit(CASES_IN_SUMMARY)
+                        .map(line -> "; " + line)
+                        .collect(Collectors.joining())
+                + (cases.size() > CASES_IN_SUMMARY ? "; and so on, " + cases.size() + " cases in all" : "");
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        details.put("model", level.model());
+        details.put("transactions", transcript.invocations(members));
+        details.put("failing", transcript.end(members));
+        int[] all = IntStream.concat(Arrays.stream(members), witnesses.stream().mapToInt(Integer::intValue))
+                .toArray();
+        return new Evidence(
+                VersionOrderSearch.ANOMALY, summary, text.toString(), transcript.operations(all), details, null);
+    }
+
+    /** Returns one line for each case, or nothing if there are too many or the budget ends. */
+    private List<String> cases(BudgetMeter meter) {
+        try {
+            List<Conflict> proof = new ArrayList<>();
+            Polygraph polygraph = new Polygraph(core, level, meter, proof);
+            if (polygraph.solve()) {
+                throw new IllegalStateException("the refuted transactions have a version order");
+            }
+            proof.sort(Comparator.comparingInt(conflict -> conflict.literals().length));
+            for (int i = proof.size() - 1; i >= 0; i--) {
+                Conflict candidate = proof.remove(i);
+                if (leavesAnOrder(proof, polygraph, meter.share(1))) {
+                    proof.add(i, candidate);
+                }
+            }
+            return proof.size() > MOST_LINES
+                    ? List.of()
+                    : proof.stream()
+                            .map(conflict -> describe(conflict, polygraph))
+                            .toList();
+        } catch (SpentException e) {
+            return List.of();
+        }
+    }
+
+    private static boolean leavesAnOrder(List<Conflict> conflicts, Polygraph polygraph, BudgetMeter meter) {
+        Clauses clauses = new Clauses(new BitSet(), meter);
+        conflicts.forEach(conflict -> clauses.forbid(assumptions(conflict, polygraph)));
+        return clauses.solve();
+    }
+
+    /** Returns the literals of a conflict that can be false. An initial version always comes first. */
+    private static int[] assumptions(Conflict conflict, Polygraph polygraph) {
+        return Arrays.stream(conflict.literals())
+                .filter(literal -> !polygraph.accesses().initial(polygraph.earlier(literal)))
+                .toArray();
+    }
+
+    private String describe(Conflict conflict, Polygraph polygraph) {
+        Accesses accesses = polygraph.accesses();
+        String condition = Arrays.stream(assumptions(conflict, polygraph))
+                .mapToObj(literal -> name(accesses.writer(polygraph.earlier(literal))) + " wrote "
+                        + key(accesses.key(polygraph.earlier(literal))) + " before "
+                        + name(accesses.writer(polygraph.later(literal))))
+                .collect(Collectors.joining(" and "));
+        List<Dependency> cycle = new ArrayList<>(conflict.cycle());
+        // A real-time dependency consists of several edges and must not wrap around.
+        while (cycle.get(0).kind() == Dependency.Kind.INVOKED
+                || cycle.get(0).kind() == Dependency.Kind.NEXT_INVOCATION) {
+            Collections.rotate(cycle, 1);
+        }
+        List<String> facts = new ArrayList<>();
+        String completed = "";
+        for (Dependency edge : cycle) {
+            String from = name(edge.from());
+            String to = name(edge.to());
+            switch (edge.kind()) {
+                case WR -> facts.add(from + "'s write of " + key(accesses.key(edge.subject())) + " was read by " + to);
+                case WW ->
+                    facts.add(from + "'s write of " + key(accesses.key(edge.subject())) + " precedes " + to + "'s");
+                case RW -> facts.add(from + " missed " + to + "'s write of " + key(accesses.key(edge.subject())));
+                case KNOWN_WW -> {
+                    Chain chain = core.chains().get(edge.subject());
+                    Arrays.stream(chain.witnesses()).forEach(witnesses::add);
+                    facts.add(from + "'s write of " + key(chain.key()) + " precedes " + to + "'s (" + chain.basis()
+                            + ")");
+                }
+                case PROCESS -> facts.add(from + " precedes " + to + " in their process");
+                case COMPLETED -> completed = from;
+                case INVOKED -> facts.add(completed + " completed before " + to + " was invoked");
+                case NEXT_INVOCATION, RUNS -> {}
+            }
+        }
+        String last = facts.remove(facts.size() - 1);
+        return (condition.isEmpty() ? "in every order, " : "if " + condition + ", then ") + String.join(", ", facts)
+                + ", yet " + last;
+    }
+
+    private String key(int key) {
+        return "key " + Transcript.text(core.table().codes().keyOf(key));
+    }
+
+    private static String name(int transaction) {
+        return "T" + (transaction + 1);
+    }
+}

@@ -1,0 +1,124 @@
+package io.schism.checkers.txn;
+
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.txn.AnomalyEvidence.Transcript;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/** Searches for a version order and, if there is none, for a minimal set of transactions that has none. */
+final class VersionOrderSearch {
+    /** The anomaly of a history in which every version order has a forbidden cycle. */
+    static final String ANOMALY = "no-version-order";
+
+    /** The share of the remaining time that each step after the verdict may use. */
+    private static final double SHARE = 0.5;
+
+    private static final double SHARE_OF_SHORTCUT = 0.15;
+
+    /**
+     * The proof that no version order exists.
+     *
+     * @param models the consistency models that are known to be violated
+     */
+    record Refutation(List<String> models, Evidence evidence) {}
+
+    private final Transcript transcript;
+    private final List<IsolationLevel> levels;
+    private final Supplier<Observations> observations;
+
+    VersionOrderSearch(Transcript transcript, List<IsolationLevel> levels, Supplier<Observations> observations) {
+        this.transcript = transcript;
+        this.levels = levels;
+        this.observations = observations;
+    }
+
+    /**
+     * Returns empty if every level has a version order.
+     *
+     * @throws SpentException if the budget ends before that is decided
+     */
+    Optional<Refutation> refute(BudgetMeter meter) {
+        if (levels.isEmpty()) {
+            return Optional.empty();
+        }
+        Observations observed = observations.get();
+        for (IsolationLevel level : levels) {
+            if (!hasStrongerOrder(observed, level, meter) && !hasOrder(observed, level, meter)) {
+                Observations core = shrink(observed, level, meter.share(SHARE));
+                Evidence evidence = new VersionOrderEvidence(transcript, core, level).explain(meter.share(SHARE));
+                return Optional.of(new Refutation(violatedModels(core, level, meter.share(SHARE)), evidence));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Tries the stronger levels that respect real time or sessions. Their extra edges leave few choices, so they are
+     * quick to decide, and many systems satisfy one of them.
+     */
+    private static boolean hasStrongerOrder(Observations observed, IsolationLevel level, BudgetMeter meter) {
+        for (IsolationLevel stronger : IsolationLevel.values()) {
+            try {
+                if (stronger != level
+                        && stronger.order() != DependencyCycle.Order.NONE
+                        && stronger.includes(level)
+                        && hasOrder(observed, stronger, meter.share(SHARE_OF_SHORTCUT))) {
+                    return true;
+                }
+            } catch (SpentException e) {
+                // The level itself is still to be tried.
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasOrder(Observations observed, IsolationLevel level, BudgetMeter meter) {
+        return new Polygraph(observed, level, meter, null).solve();
+    }
+
+    /** Removes ever smaller runs of transactions while the rest still has no version order. */
+    private static Observations shrink(Observations observed, IsolationLevel level, BudgetMeter meter) {
+        Observations core = observed;
+        try {
+            int size = core.members().length;
+            while (size > 1) {
+                size = (Math.min(size, core.members().length) + 1) / 2;
+                // Going backwards keeps the earliest violation.
+                for (int end = core.members().length; end > 0; end -= size) {
+                    int[] members = core.members();
+                    Observations rest = core.restrictedTo(IntStream.concat(
+                                    Arrays.stream(members, 0, Math.max(0, end - size)),
+                                    Arrays.stream(members, end, members.length))
+                            .toArray());
+                    // A share has its own memory account, so the attempts do not add up.
+                    if (!hasOrder(rest, level, meter.share(1))) {
+                        core = rest;
+                    }
+                }
+            }
+        } catch (SpentException e) {
+            // The verdict stands; only the evidence is larger.
+        }
+        return core;
+    }
+
+    private static List<String> violatedModels(Observations core, IsolationLevel violated, BudgetMeter meter) {
+        List<String> models = new ArrayList<>(violated.models());
+        try {
+            for (IsolationLevel level : IsolationLevel.values()) {
+                if (level != violated && violated.includes(level) && !hasOrder(core, level, meter.share(1))) {
+                    models.addAll(level.models());
+                }
+            }
+        } catch (SpentException e) {
+            // The models found so far are violated in any case.
+        }
+        return models;
+    }
+}
