@@ -14,9 +14,11 @@ import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.lock.Fencing;
 import io.schism.checkers.lock.MutualExclusion;
 import io.schism.checkers.model.Models;
+import io.schism.checkers.model.NullRead;
 import io.schism.checkers.monotonic.Monotonic;
 import io.schism.checkers.queue.TotalQueue;
 import io.schism.checkers.saga.Saga;
+import io.schism.checkers.sequential.SequentialConsistency;
 import io.schism.checkers.set.FinalSet;
 import io.schism.checkers.set.SetFull;
 import io.schism.checkers.stats.Statistics;
@@ -101,6 +103,7 @@ class CheckerLimitsTest {
         List<Checker> others = Arrays.asList(
                 new ListAppend(isolation),
                 new RwRegister(isolation),
+                new SequentialConsistency(Models.named("cas-register"), null, NullRead.UNSET),
                 new FinalSet(),
                 new SetFull(false),
                 new CounterBounds(0),

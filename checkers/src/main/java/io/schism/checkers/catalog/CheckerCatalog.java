@@ -17,6 +17,7 @@ import io.schism.checkers.model.Models;
 import io.schism.checkers.monotonic.Monotonic;
 import io.schism.checkers.queue.TotalQueue;
 import io.schism.checkers.saga.Saga;
+import io.schism.checkers.sequential.SequentialConsistency;
 import io.schism.checkers.set.FinalSet;
 import io.schism.checkers.set.SetFull;
 import io.schism.checkers.txn.ListAppend;
@@ -24,6 +25,7 @@ import io.schism.checkers.txn.RwRegister;
 import io.schism.checkers.watch.Watch;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,14 +65,14 @@ public final class CheckerCatalog {
     private static SortedMap<String, Entry> checkers() {
         SortedMap<String, Entry> checkers = new TreeMap<>();
         for (String model : Models.names()) {
+            checkers.put(model, new Entry(Name.OF_MODELS, options -> linearizable(model, options)));
+        }
+        for (String model : List.of("register", "cas-register")) {
             checkers.put(
                     model,
                     new Entry(
-                            Name.OF_MODELS,
-                            options -> Linearizable.builder(Models.named(model))
-                                    .initial(options.initial())
-                                    .nullRead(options.nullRead())
-                                    .build()));
+                            Collections.unmodifiableSet(EnumSet.of(Name.INITIAL, Name.NULL_READ, Name.CONSISTENCY)),
+                            options -> register(model, options)));
         }
         checkers.put(
                 "list-append",
@@ -108,6 +110,25 @@ public final class CheckerCatalog {
         checkers.put("saga", new Entry(options -> new Saga()));
         checkers.put("liveness", new Entry(options -> Liveness.asGuarantee()));
         return Collections.unmodifiableSortedMap(checkers);
+    }
+
+    private static Checker linearizable(String model, CheckerOptions options) {
+        return Linearizable.builder(Models.named(model))
+                .initial(options.initial())
+                .nullRead(options.nullRead())
+                .build();
+    }
+
+    private static Checker register(String model, CheckerOptions options) {
+        List<String> consistency = options.consistency();
+        if (!List.of("linearizable", "sequential").containsAll(consistency)) {
+            throw new IllegalArgumentException(
+                    "--consistency (" + String.join(",", consistency) + ") must be linearizable or sequential for "
+                            + model + "; for transactions use --model rw-register");
+        }
+        return consistency.isEmpty() || consistency.contains("linearizable")
+                ? linearizable(model, options)
+                : new SequentialConsistency(Models.named(model), options.initial(), options.nullRead());
     }
 
     /** Every name. */

@@ -251,7 +251,10 @@ class CheckCommandTest {
         assertThat(file.err()).contains("--initial has no effect with workload service-discovery");
         CommandRun model = CommandRun.of("check", good, "--model", "register", "--consistency", "serializable");
         assertThat(model.exit()).isEqualTo(64);
-        assertThat(model.err()).contains("--consistency has no effect with checker register", "--initial, --null-read");
+        assertThat(model.err()).contains("--consistency (serializable) must be linearizable or sequential");
+        CommandRun mutex = CommandRun.of("check", good, "--model", "mutex", "--consistency", "sequential");
+        assertThat(mutex.exit()).isEqualTo(64);
+        assertThat(mutex.err()).contains("--consistency has no effect with checker mutex", "--initial, --null-read");
     }
 
     @Test

@@ -1,0 +1,227 @@
+package io.schism.checkers.sequential;
+
+import static io.schism.checkers.sequential.Access.NONE;
+
+import io.schism.checkers.BudgetMeter;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+
+/**
+ * A depth-first search for a legal interleaving of the processes. Single use, not thread-safe.
+ *
+ * <p>The problem is NP-complete (Gibbons and Korach, "Testing Shared Memories", 1997). The search prefers the order of
+ * completion and skips only what cannot lead to a new solution:
+ *
+ * <ul>
+ *   <li>A legal read is taken at once.
+ *   <li>A value is not overwritten while an operation still expects it and none can restore it.
+ *   <li>An indeterminate operation is taken only when another operation is waiting for its value.
+ *   <li>A state is visited once. States are compared by a 128-bit Zobrist hash.
+ * </ul>
+ */
+final class Interleavings {
+    private record Hash(long high, long low) {}
+
+    /** An operation that was taken, the value that it found, and the alternatives for the next one. */
+    private record Frame(int taken, int found, Iterator<Integer> next) {}
+
+    private final List<Access> accesses;
+    private final BudgetMeter meter;
+    private final int[] registers;
+    /** For each value, how many of the remaining {@code ok} operations expect it. */
+    private final int[] expected;
+    /** For each value, how many of the remaining operations can write it. */
+    private final int[] writable;
+
+    private final int[] predecessor;
+    private final int[] successor;
+    private final boolean[] taken;
+    private final long[] codes;
+    private final Map<Integer, List<Integer>> indeterminateByValue = new HashMap<>();
+    /** The next {@code ok} operation of each process, in the order of completion. */
+    private final Set<Integer> heads;
+
+    private long high;
+    private long low;
+
+    /** Prepares a search of accesses in the order of invocation, with so many different keys and values. */
+    Interleavings(List<Access> accesses, int keys, int values, BudgetMeter meter) {
+        int size = accesses.size();
+        meter.occupy(size * 200L + values * 24L);
+        this.accesses = accesses;
+        this.meter = meter;
+        registers = new int[keys];
+        Arrays.setAll(registers, key -> key);
+        expected = new int[values];
+        writable = new int[values];
+        predecessor = new int[size];
+        successor = new int[size];
+        Arrays.fill(successor, NONE);
+        taken = new boolean[size];
+        codes = new SplittableRandom(0).longs(2L * (size + values)).toArray();
+        heads = new TreeSet<>(Comparator.comparingInt(i -> accesses.get(i).completion()));
+        Map<Integer, Integer> lastOk = new HashMap<>();
+        for (int i = 0; i < size; i++) {
+            Access access = accesses.get(i);
+            predecessor[i] = lastOk.getOrDefault(access.process(), NONE);
+            count(access, 1);
+            if (!access.ok()) {
+                indeterminateByValue
+                        .computeIfAbsent(access.writes(), value -> new ArrayList<>())
+                        .add(i);
+                continue;
+            }
+            lastOk.put(access.process(), i);
+            if (predecessor[i] == NONE) {
+                heads.add(i);
+            } else {
+                successor[predecessor[i]] = i;
+            }
+        }
+    }
+
+    /** Returns whether a legal interleaving exists. */
+    boolean exists() {
+        meter.checkTime();
+        for (int value = registers.length; value < expected.length; value++) {
+            if (lost(value)) {
+                return false;
+            }
+        }
+        Set<Hash> visited = new HashSet<>();
+        Deque<Frame> path = new ArrayDeque<>(List.of(new Frame(NONE, NONE, candidates())));
+        while (!heads.isEmpty()) {
+            Frame frame = path.element();
+            if (frame.next().hasNext()) {
+                int next = frame.next().next();
+                int key = accesses.get(next).key();
+                int found = registers[key];
+                take(next);
+                if ((registers[key] == found || !lost(found)) && visited.add(new Hash(high, low))) {
+                    meter.occupy(80);
+                    path.push(new Frame(next, found, candidates()));
+                } else {
+                    undo(next, found);
+                }
+            } else if (frame.taken() == NONE) {
+                return false;
+            } else {
+                undo(frame.taken(), path.pop().found());
+            }
+        }
+        return true;
+    }
+
+    private boolean lost(int value) {
+        return expected[value] > 0 && writable[value] == 0;
+    }
+
+    private Iterator<Integer> candidates() {
+        meter.work(16 + 4 * heads.size());
+        List<Integer> candidates = new ArrayList<>();
+        Set<Integer> awaited = new HashSet<>();
+        List<Integer> indeterminate = new ArrayList<>();
+        for (int head : heads) {
+            Access access = accesses.get(head);
+            if (!legal(access)) {
+                addWriters(access.expects(), awaited, indeterminate);
+            } else if (access.writes() == NONE) {
+                return List.of(head).iterator();
+            } else {
+                candidates.add(head);
+            }
+        }
+        candidates.addAll(indeterminate);
+        return candidates.iterator();
+    }
+
+    /** Adds the indeterminate operations that write a value, or that lead to it through further compare-and-sets. */
+    private void addWriters(int value, Set<Integer> awaited, List<Integer> candidates) {
+        Deque<Integer> open = new ArrayDeque<>(List.of(value));
+        while (!open.isEmpty()) {
+            int wanted = open.remove();
+            if (!awaited.add(wanted)) {
+                continue;
+            }
+            // Operations with the same effect are interchangeable once they are enabled.
+            Set<Integer> effects = new HashSet<>();
+            for (int i : indeterminateByValue.getOrDefault(wanted, List.of())) {
+                meter.work(1);
+                Access access = accesses.get(i);
+                boolean enabled = !taken[i] && (predecessor[i] == NONE || taken[predecessor[i]]);
+                if (enabled && effects.add(access.expects())) {
+                    if (legal(access)) {
+                        candidates.add(i);
+                    } else {
+                        open.add(access.expects());
+                    }
+                }
+            }
+        }
+    }
+
+    private boolean legal(Access access) {
+        return access.expects() == NONE || registers[access.key()] == access.expects();
+    }
+
+    private void take(int i) {
+        Access access = accesses.get(i);
+        taken[i] = true;
+        toggle(i);
+        count(access, -1);
+        if (access.writes() != NONE) {
+            set(access.key(), access.writes());
+        }
+        if (access.ok()) {
+            heads.remove(i);
+        }
+        if (successor[i] != NONE) {
+            heads.add(successor[i]);
+        }
+    }
+
+    private void undo(int i, int found) {
+        Access access = accesses.get(i);
+        taken[i] = false;
+        toggle(i);
+        count(access, 1);
+        set(access.key(), found);
+        if (successor[i] != NONE) {
+            heads.remove(successor[i]);
+        }
+        if (access.ok()) {
+            heads.add(i);
+        }
+    }
+
+    private void count(Access access, int change) {
+        if (access.ok() && access.expects() != NONE) {
+            expected[access.expects()] += change;
+        }
+        if (access.writes() != NONE) {
+            writable[access.writes()] += change;
+        }
+    }
+
+    private void set(int key, int value) {
+        toggle(taken.length + registers[key]);
+        toggle(taken.length + value);
+        registers[key] = value;
+    }
+
+    private void toggle(int feature) {
+        high ^= codes[2 * feature];
+        low ^= codes[2 * feature + 1];
+    }
+}

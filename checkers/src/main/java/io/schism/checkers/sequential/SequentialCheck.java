@@ -1,0 +1,231 @@
+package io.schism.checkers.sequential;
+
+import static io.schism.checkers.sequential.Access.NONE;
+
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Literal;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.model.Action;
+import io.schism.checkers.model.Call;
+import io.schism.checkers.model.Model;
+import io.schism.checkers.model.NotInModelException;
+import io.schism.checkers.model.NullRead;
+import io.schism.checkers.model.RegisterAction;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One check of one history for sequential consistency. Not thread-safe. */
+final class SequentialCheck {
+    private static final double SHARE_OF_PARTS = 0.25;
+    private static final double SHARE_OF_EVIDENCE = 0.5;
+    /** Limits each search of a part, because a part of a history can be harder to decide than the whole. */
+    private static final long STEPS_PER_ATTEMPT = 100;
+
+    private static final int OPERATIONS_IN_SUMMARY = 12;
+    private static final int OPERATIONS_IN_EXPLANATION = 200;
+
+    private final History history;
+    private final @Nullable Object initial;
+    private final Map<@Nullable Object, Integer> keys = new HashMap<>();
+    private final Map<List<@Nullable Object>, Integer> values = new HashMap<>();
+    private final List<Access> accesses = new ArrayList<>();
+
+    /**
+     * Reads the operations of a history.
+     *
+     * @throws NotInModelException if one is not a read, write or compare-and-set of the model
+     */
+    SequentialCheck(History history, Model model, @Nullable Object initial, NullRead nullRead) {
+        this.history = history;
+        this.initial = initial;
+        for (Operation operation : history.operations()) {
+            if (operation.ofClient() && keys.putIfAbsent(operation.key(), keys.size()) == null) {
+                value(operation.key(), initial);
+            }
+        }
+        for (int i = 0; i < history.size(); i++) {
+            if (history.get(i).ofClient() && history.get(i).type() == Operation.Type.INVOKE) {
+                try {
+                    add(i, model, nullRead);
+                } catch (NotInModelException e) {
+                    throw new NotInModelException("operation " + history.get(i).index() + ": " + e.getMessage());
+                }
+            }
+        }
+    }
+
+    private void add(int position, Model model, NullRead nullRead) {
+        Operation invocation = history.get(position);
+        int pair = history.pairOf(position);
+        Operation.Type outcome =
+                pair == History.NONE ? Operation.Type.INFO : history.get(pair).type();
+        if (outcome == Operation.Type.FAIL) {
+            return;
+        }
+        boolean ok = outcome == Operation.Type.OK;
+        Object result = ok ? history.get(pair).value() : null;
+        Action action = model.understand(
+                new Call(invocation.process(), invocation.f(), invocation.value(), result, ok, nullRead));
+        Object key = invocation.key();
+        int expects = NONE;
+        int writes = NONE;
+        if (action == null) {
+            return;
+        } else if (action instanceof RegisterAction.Read read) {
+            expects = value(key, read.value());
+        } else if (action instanceof RegisterAction.Write write) {
+            writes = value(key, write.value());
+        } else if (action instanceof RegisterAction.CompareAndSet cas) {
+            expects = value(key, cas.from());
+            writes = value(key, cas.to());
+        } else {
+            throw new NotInModelException("sequential consistency is checked only for read, write and cas");
+        }
+        accesses.add(
+                new Access(invocation.process(), position, ok ? pair : NONE, value(key, initial), expects, writes));
+    }
+
+    private int value(@Nullable Object key, @Nullable Object value) {
+        return values.computeIfAbsent(Arrays.asList(key, value), pair -> values.size());
+    }
+
+    /**
+     * Returns evidence of a violation, or empty if the history is sequentially consistent.
+     *
+     * @throws SpentException if the budget ends before that is decided
+     */
+    Optional<Evidence> violation(BudgetMeter meter) {
+        return violatedPart(meter.share(SHARE_OF_PARTS))
+                .or(() -> consistent(accesses, meter) ? Optional.empty() : Optional.of(accesses))
+                .map(violating -> explain(shrink(violating, meter.share(SHARE_OF_EVIDENCE))));
+    }
+
+    /**
+     * Searches parts of the history that are cheaper to decide: the operations on values that are written only once, and
+     * each key alone. A violation in a part is one of the whole history. The converse does not hold.
+     */
+    private Optional<List<Access>> violatedPart(BudgetMeter meter) {
+        int[] writers = new int[values.size()];
+        accesses.stream().filter(access -> access.writes() != NONE).forEach(access -> writers[access.writes()]++);
+        BitSet unique = new BitSet();
+        for (int i = 0; i < accesses.size(); i++) {
+            Access access = accesses.get(i);
+            unique.set(i, writers[access.expects() == NONE ? access.writes() : access.expects()] <= 1);
+        }
+        Collection<List<Access>> byKey =
+                accesses.stream().collect(Collectors.groupingBy(Access::key)).values();
+        return Stream.concat(Stream.of(withWriters(accesses, unique)), byKey.stream())
+                .filter(part -> part.size() < accesses.size() && quicklyRefuted(part, meter))
+                .findFirst();
+    }
+
+    private boolean consistent(List<Access> some, BudgetMeter meter) {
+        return new Interleavings(some, keys.size(), values.size(), meter).exists();
+    }
+
+    private boolean quicklyRefuted(List<Access> some, BudgetMeter meter) {
+        try {
+            meter.checkTime();
+            return !consistent(some, meter.withSteps(STEPS_PER_ATTEMPT));
+        } catch (SpentException e) {
+            return false;
+        }
+    }
+
+    /** Removes ever smaller runs of operations while the rest still has no legal order. */
+    private List<Access> shrink(List<Access> violating, BudgetMeter meter) {
+        List<Access> core = violating;
+        try {
+            int size = core.size();
+            int before;
+            do {
+                before = size > 1 ? Integer.MAX_VALUE : core.size();
+                size = (Math.min(size, core.size()) + 1) / 2;
+                for (int end = core.size(); end > 0; end = Math.min(end - size, core.size())) {
+                    meter.checkTime();
+                    BitSet kept = new BitSet();
+                    kept.set(0, Math.max(0, end - size));
+                    kept.set(end, core.size());
+                    List<Access> rest = withWriters(core, kept);
+                    if (rest.size() < core.size() && quicklyRefuted(rest, meter)) {
+                        core = rest;
+                    }
+                }
+            } while (core.size() < before);
+        } catch (SpentException e) {
+            // The verdict stands; only the evidence is larger.
+        }
+        return core;
+    }
+
+    /**
+     * Returns the kept operations and all that write a value which they expect, transitively. A legal order of the whole
+     * is also legal for such a part, so a violation in it is a real one.
+     */
+    private static List<Access> withWriters(List<Access> all, BitSet kept) {
+        Map<Integer, List<Integer>> writers = IntStream.range(0, all.size())
+                .filter(i -> !kept.get(i) && all.get(i).writes() != NONE)
+                .boxed()
+                .collect(Collectors.groupingBy(i -> all.get(i).writes(), HashMap::new, Collectors.toList()));
+        Deque<Integer> open = new ArrayDeque<>(kept.stream().boxed().toList());
+        while (!open.isEmpty()) {
+            List<Integer> needed = writers.remove(all.get(open.remove()).expects());
+            if (needed != null) {
+                needed.forEach(kept::set);
+                open.addAll(needed);
+            }
+        }
+        return kept.stream().mapToObj(all::get).toList();
+    }
+
+    private Evidence explain(List<Access> core) {
+        String claim = "no order of " + core.size() + (core.size() == 1 ? " operation" : " operations")
+                + " keeps the order of each process and explains the values read, starting from "
+                + Literal.of(initial);
+        List<String> processes = new ArrayList<>();
+        core.stream()
+                .limit(OPERATIONS_IN_EXPLANATION)
+                .collect(Collectors.groupingBy(
+                        Access::process,
+                        TreeMap::new,
+                        Collectors.mapping(this::describe, Collectors.joining(", then "))))
+                .forEach((process, operations) -> processes.add("process " + process + ": " + operations));
+        String explanation = "Sequential consistency is violated: " + claim + ".\n  " + String.join("\n  ", processes)
+                + (core.size() > OPERATIONS_IN_EXPLANATION ? "\n  …" : "")
+                + "\nNo other operation of the history can have written a value that these operations found.\n";
+        List<Operation> operations = core.stream()
+                .flatMapToInt(access -> IntStream.of(access.invocation(), history.pairOf(access.invocation())))
+                .filter(position -> position != History.NONE)
+                .sorted()
+                .mapToObj(history::get)
+                .toList();
+        Map<String, @Nullable Object> details = new LinkedHashMap<>();
+        details.put("initial", initial);
+        String summary = core.size() > OPERATIONS_IN_SUMMARY ? claim : claim + ": " + String.join("; ", processes);
+        return new Evidence("not-sequentially-consistent", summary, explanation, operations, details, null);
+    }
+
+    private String describe(Access access) {
+        Operation operation = history.get(access.writes() == NONE ? access.completion() : access.invocation());
+        return operation.f() + " " + (operation.key() == null ? "" : Literal.of(operation.key()) + "=")
+                + Literal.of(operation.value()) + " (operation " + operation.index()
+                + (access.ok() ? ")" : ", indeterminate)");
+    }
+}

@@ -1,0 +1,78 @@
+package io.schism.checkers.sequential;
+
+import io.schism.checkers.Budget;
+import io.schism.checkers.BudgetMeter;
+import io.schism.checkers.BudgetMeter.SpentException;
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
+import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.linear.Linearizable;
+import io.schism.checkers.model.Model;
+import io.schism.checkers.model.NotInModelException;
+import io.schism.checkers.model.NullRead;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that the operations on registers have one legal order that keeps the order of each process (Lamport, "How to
+ * Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs", 1979). Real time does not matter.
+ *
+ * <p>Unlike linearizability, sequential consistency is not compositional, so all keys are checked together. A failed
+ * operation has no effect. An indeterminate one takes effect once, at any time after the earlier operations of its
+ * process, or never.
+ *
+ * <p>The verdict is unknown if the budget ends, no operation succeeded, or an operation is not a read, write or
+ * compare-and-set. Immutable and thread-safe.
+ */
+public final class SequentialConsistency implements Checker {
+    private static final String VALID = "one legal order of all operations keeps the order of each process";
+
+    private final Model model;
+    private final @Nullable Object initial;
+    private final NullRead nullRead;
+    private final Linearizable linearizable;
+
+    /**
+     * Creates a checker.
+     *
+     * @param model {@code register} or {@code cas-register}
+     * @param initial the initial value of every key, or null if keys start unset
+     * @param nullRead what a successful read of null means
+     */
+    public SequentialConsistency(Model model, @Nullable Object initial, NullRead nullRead) {
+        this.model = model;
+        this.initial = initial;
+        this.nullRead = nullRead;
+        this.linearizable =
+                Linearizable.builder(model).initial(initial).nullRead(nullRead).build();
+    }
+
+    @Override
+    public String name() {
+        return "sequential";
+    }
+
+    @Override
+    public CheckResult check(History history, Budget budget) {
+        BudgetMeter meter = BudgetMeter.start(budget);
+        if (history.operations().stream().noneMatch(op -> op.ofClient() && op.type() == Operation.Type.OK)) {
+            return CheckResult.unknown(name(), "no operation succeeded, so nothing was checked");
+        }
+        try {
+            SequentialCheck check = new SequentialCheck(history, model, initial, nullRead);
+            // Linearizability implies sequential consistency and is much cheaper to decide.
+            Budget quarter = budget.withTime(budget.time().dividedBy(4).plusNanos(1));
+            if (linearizable.check(history, quarter).verdict() == Verdict.VALID) {
+                return CheckResult.valid(name(), VALID);
+            }
+            return check.violation(meter)
+                    .map(evidence -> CheckResult.invalid(name(), evidence.contradiction(), Map.of(), List.of(evidence)))
+                    .orElseGet(() -> CheckResult.valid(name(), VALID));
+        } catch (NotInModelException | SpentException cause) {
+            return CheckResult.unknown(name(), String.valueOf(cause.getMessage()));
+        }
+    }
+}
