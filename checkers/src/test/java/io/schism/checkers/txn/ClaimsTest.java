@@ -38,6 +38,10 @@ class ClaimsTest {
             CheckResult result = checker.check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {
                 Claims.demandRecorded(history, evidence);
+                if (evidence.title().equals(VersionOrderSearch.ANOMALY)) {
+                    ProofChecker.verify(history, evidence);
+                    continue;
+                }
                 Claims claims = new Named(evidence.explanation()).claims();
                 for (String clause : evidence.contradiction().split("; (?:yet )?")) {
                     claims.demand(history, clause);

@@ -155,7 +155,7 @@ class VersionOrderTest {
             for (Evidence evidence : result.evidence()) {
                 if (evidence.title().equals("no-version-order")) {
                     refuted++;
-                    assertThat(evidence.explanation()).as("seed %d", seed).contains("one of these cycles");
+                    ProofChecker.verify(history, evidence);
                 }
             }
         }

@@ -81,7 +81,8 @@ public final class CheckCommand extends Subcommand {
             split = ",",
             paramLabel = "MODEL",
             description =
-                    "Consistency models that must hold; strict-serializable by default; none: only --anomalies count.")
+                    "Consistency models that must hold; strict-serializable by default; none: only --anomalies count."
+                            + " For register and cas-register: linearizable (default) or sequential.")
     private List<String> consistency = List.of();
 
     @Option(
