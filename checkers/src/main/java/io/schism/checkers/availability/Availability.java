@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code longestGapMs} is the longest unavailability of the run.
- *   <li>{@code longestGapWithMajorityMs} excludes the time in which faults take out half of the nodes or more.
+ *   <li>{@code longestGapWithMajorityMs} excludes the time in which faults leave no connected majority.
  *   <li>{@code longestGapWithoutFaultMs} excludes the time in which any fault is active.
  *   <li>A fault's {@code downtimeMs} is the longest unavailability that overlaps it, through recovery; its
  *       {@code recoveryMs} runs from healing to the next response. {@code before} and {@code after} describe the
@@ -48,9 +47,6 @@ public final class Availability implements Checker {
     private static final long SETTLING = 2_000_000_000;
     /** A share of fewer calls says little: a single error would be more than one in a hundred. */
     private static final int ENOUGH_CALLS = 100;
-
-    /** Fault families that degrade a node but leave it in the quorum. */
-    private static final Set<String> DEGRADING = Set.of("clock", "packet", "slow", "reset");
 
     private final List<String> nodes;
     private final int concurrency;
@@ -138,7 +134,7 @@ public final class Availability implements Checker {
         return kinds.stream().mapToLong(kind -> kind.longest(intervals)).max().orElse(Outage.NEVER);
     }
 
-    /** When faults in force together hit so many nodes that they left no majority alone. */
+    /** Returns the intervals in which the active faults leave no node connected to a majority. */
     private List<Interval> noMajority(List<FaultPeriod> faults) {
         long[] changes = faults.stream()
                 .flatMapToLong(fault -> LongStream.of(fault.from(), fault.to()))
@@ -148,17 +144,25 @@ public final class Availability implements Checker {
         List<Interval> times = new ArrayList<>();
         for (int i = 1; i < changes.length; i++) {
             Interval time = new Interval(changes[i - 1], changes[i]);
-            long hit = faults.stream()
+            List<FaultPeriod> active = faults.stream()
                     .filter(fault -> fault.from() <= time.from() && fault.to() >= time.to())
-                    .filter(fault -> !DEGRADING.contains(fault.family()))
-                    .flatMap(fault -> fault.targets().stream())
-                    .distinct()
-                    .count();
-            if (!nodes.isEmpty() && 2 * hit >= nodes.size()) {
+                    .toList();
+            if (!nodes.isEmpty() && nodes.stream().noneMatch(node -> reachesMajority(node, active))) {
                 times.add(time);
             }
         }
         return times;
+    }
+
+    private boolean reachesMajority(String node, List<FaultPeriod> active) {
+        long reached = nodes.stream()
+                .filter(peer -> active.stream()
+                        .noneMatch(fault -> fault.down().contains(node)
+                                || fault.down().contains(peer)
+                                || fault.cut().contains(List.of(node, peer))
+                                || fault.cut().contains(List.of(peer, node))))
+                .count();
+        return 2 * reached > nodes.size();
     }
 
     /** From 0 to 1; null when faults left too few calls alone. */

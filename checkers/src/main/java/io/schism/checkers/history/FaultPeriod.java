@@ -12,18 +12,30 @@ import org.jspecify.annotations.Nullable;
  * @param family the kind of fault, such as {@code kill}
  * @param name what was done, for people
  * @param targets the nodes that it hit
+ * @param down the nodes that it took out of service; all targets if the history does not say
+ * @param cut the links that it cut, each as {@code [sender, receiver]}
  * @param from when its injection began
  * @param to when it was healed, or the end of the history if it never was
  */
 public record FaultPeriod(
-        long id, String family, String name, List<String> targets, long from, long to, boolean healed) {
+        long id,
+        String family,
+        String name,
+        List<String> targets,
+        List<String> down,
+        List<List<String>> cut,
+        long from,
+        long to,
+        boolean healed) {
     public FaultPeriod {
         targets = List.copyOf(targets);
+        down = List.copyOf(down);
+        cut = List.copyOf(cut);
     }
 
     /**
      * All faults that a history tells of, in the order in which they began: operations of the nemesis whose value is {@code {id, phase, name,
-     * targets, since}}. {@code phase} is {@code begun} or {@code healed}. {@code since} is when the injection began, which can take seconds; without it
+     * targets, since, down, cut}}. {@code phase} is {@code begun} or {@code healed}. {@code since} is when the injection began, which can take seconds; without it
      * the time of the operation counts. Others are left aside.
      */
     public static List<FaultPeriod> in(History history) {
@@ -41,8 +53,12 @@ public record FaultPeriod(
             if ("begun".equals(value.get("phase"))) {
                 String name = value.get("name") instanceof String given ? given : operation.f();
                 long from = value.get("since") instanceof Number since ? since.longValue() : operation.time();
-                faults.put(
-                        id, new FaultPeriod(id, operation.f(), name, names(value.get("targets")), from, from, false));
+                List<String> targets = names(value.get("targets"));
+                List<String> down = value.containsKey("down") ? names(value.get("down")) : targets;
+                List<List<String>> cut = value.get("cut") instanceof List<?> links
+                        ? links.stream().map(FaultPeriod::names).toList()
+                        : List.of();
+                faults.put(id, new FaultPeriod(id, operation.f(), name, targets, down, cut, from, from, false));
             }
             if ("healed".equals(value.get("phase")) && begun != null) {
                 faults.put(id, begun.until(operation.time(), true));
@@ -56,7 +72,7 @@ public record FaultPeriod(
     }
 
     private FaultPeriod until(long time, boolean gone) {
-        return new FaultPeriod(id, family, name, targets, from, Math.max(from, time), gone);
+        return new FaultPeriod(id, family, name, targets, down, cut, from, Math.max(from, time), gone);
     }
 
     private static List<String> names(@Nullable Object given) {

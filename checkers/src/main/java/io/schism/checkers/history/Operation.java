@@ -63,6 +63,9 @@ public record Operation(
     private static final Set<String> UNEXPECTED =
             Set.of("other", "invalid-request", "refused", "error 10", "error 12", "error 13");
 
+    /** Error kinds with which the harness itself ends an operation. */
+    private static final Set<String> ABANDONED = Set.of("given up", "interrupted", "no outcome");
+
     public Operation {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(f, "f");
@@ -120,7 +123,8 @@ public record Operation(
             return false;
         }
         String kind = String.valueOf(error).split(":", 2)[0].toLowerCase(Locale.ROOT);
-        return UNEXPECTED.contains(kind) || (type == Type.INFO && !UNSERVED.contains(kind));
+        return UNEXPECTED.contains(kind)
+                || (type == Type.INFO && !UNSERVED.contains(kind) && !ABANDONED.contains(kind));
     }
 
     /** The same at another index. */

@@ -59,6 +59,29 @@ class AvailabilityTest {
     }
 
     @Test
+    void majorityDependsOnWhatFaultsTookOutNotOnTheirTargets() {
+        reads(0, 0, 990, 10);
+        reads(0, 1_700, 3_000, 10);
+        fault(1, "begun", 1_000); // kills n1
+        fault(1, "healed", 1_500);
+        Availability three = Availability.ofNodes(List.of("n1", "n2", "n3"), 3);
+
+        partition(2, List.of("n3", "n1"));
+        assertThat(check(three).details().get("longestGapWithMajorityMs")).isEqualTo(710.0);
+
+        partition(3, List.of("n3", "n2"));
+        assertThat(check(three).details().get("longestGapWithMajorityMs")).isEqualTo(201.0);
+    }
+
+    /** Cuts one link from 1,000 ms to 1,500 ms. */
+    private void partition(long id, List<String> link) {
+        Map<String, Object> begun =
+                Map.of("id", id, "phase", "begun", "targets", link, "down", List.of(), "cut", List.of(link));
+        operations.add(new Operation(0, 1_000_000_000, Operation.NEMESIS, Type.INFO, "partition", null, begun, null));
+        fault(id, "healed", 1_500);
+    }
+
+    @Test
     void countsErrorsThatNoFaultExplains() {
         // Given 50 calls before the fault and 50 long after it, of which one timed out; and errors that belong to the
         // fault

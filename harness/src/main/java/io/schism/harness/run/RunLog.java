@@ -136,10 +136,15 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         faults.append(event);
         unsaved.note(event);
         if (event.what() instanceof Begun begun) {
-            phase(
-                    event,
-                    "begun",
-                    Map.of("since", Math.max(0, event.time() - begun.latency().toNanos())));
+            Map<String, Object> more = new LinkedHashMap<>();
+            more.put("since", Math.max(0, event.time() - begun.latency().toNanos()));
+            more.put("down", begun.down().stream().map(Node::name).toList());
+            more.put(
+                    "cut",
+                    begun.cut().stream()
+                            .map(link -> List.of(link.from().name(), link.to().name()))
+                            .toList());
+            phase(event, "begun", more);
         } else if (event.what() instanceof Healed) {
             phase(event, "healed", Map.of());
         } else if (event.what() instanceof Problem problem && problem.kind() == Problem.Kind.HALF_DONE) {
@@ -183,12 +188,13 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         return -unplanned.incrementAndGet();
     }
 
-    private void phase(FaultEvent event, String phase, Map<String, Long> more) {
+    private void phase(FaultEvent event, String phase, Map<String, Object> more) {
         phase(event.planned().fault(), event.planned().id(), phase, event.name(), event.targets(), more);
     }
 
     /** As {@link io.schism.checkers.history.FaultPeriod} reads it. */
-    private void phase(String family, long id, String phase, String name, List<Node> targets, Map<String, Long> more) {
+    private void phase(
+            String family, long id, String phase, String name, List<Node> targets, Map<String, Object> more) {
         Map<String, Object> value = new LinkedHashMap<>();
         value.put("id", id);
         value.put("phase", phase);

@@ -98,7 +98,21 @@ class RunLogTest {
         assertThat(history.operations())
                 .extracting(Operation::value)
                 .containsExactly(
-                        Map.of("id", 1L, "phase", "begun", "name", "kill n2", "targets", List.of("n2"), "since", 0L),
+                        Map.of(
+                                "id",
+                                1L,
+                                "phase",
+                                "begun",
+                                "name",
+                                "kill n2",
+                                "targets",
+                                List.of("n2"),
+                                "since",
+                                0L,
+                                "down",
+                                List.of("n2"),
+                                "cut",
+                                List.of()),
                         Map.of("id", 1L, "phase", "healed", "name", "kill n2", "targets", List.of("n2")));
     }
 }

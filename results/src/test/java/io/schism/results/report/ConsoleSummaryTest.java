@@ -64,7 +64,7 @@ class ConsoleSummaryTest {
 
     @Test
     void showsUnexpectedErrorsBoundedAndEscaped() {
-        List<String> errors = new ArrayList<>(List.of("timeout", "unavailable: connection reset"));
+        List<String> errors = new ArrayList<>(List.of("given up: no response", "unavailable: connection reset"));
         for (int i = 0; i < 3; i++) {
             errors.add("other: database space exceeded on member " + i);
         }

@@ -1,6 +1,7 @@
 package io.schism.harness.run.engine;
 
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.history.OperationKind;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.Stores;
@@ -241,7 +242,9 @@ public final class Engine implements AutoCloseable {
         ClientProcess process = call.process;
         calls[process.thread] = null;
         open--;
-        count(outcome.type());
+        if (OperationKind.of(call.invocation) != OperationKind.BOOKKEEPING) {
+            count(outcome.type());
+        }
         boolean answered = outcome.type() == Operation.Type.OK || outcome.value() != null;
         Operation invocation = call.invocation;
         Operation completion = recorder.record(
@@ -299,7 +302,9 @@ public final class Engine implements AutoCloseable {
                 invocation.time() + options.callLimit().toNanos());
         calls[thread] = call;
         open++;
-        invoked.lazySet(invoked.getPlain() + 1);
+        if (OperationKind.of(invocation) != OperationKind.BOOKKEEPING) {
+            invoked.lazySet(invoked.getPlain() + 1);
+        }
         workers.dispatch(call);
         context = context.at(invocation.time()).invoked(thread);
         notifyGenerator(invocation);

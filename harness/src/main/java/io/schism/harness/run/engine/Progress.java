@@ -1,7 +1,7 @@
 package io.schism.harness.run.engine;
 
 /**
- * The operations of a run so far. Immutable.
+ * The reads and writes of a run so far; bookkeeping such as watch polls is not counted. Immutable.
  *
  * @param nanos when this was, in nanoseconds since the start of the run
  * @param ok operations that took effect
