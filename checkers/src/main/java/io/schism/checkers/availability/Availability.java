@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures how long nothing succeeded around every fault. It informs and does not judge: {@code valid}, unless one kind of operation never
- * succeeded or no times were recorded.
+ * Measures unavailability, overall and around each fault. The verdict is {@code valid} unless nothing succeeded or no
+ * times were recorded; whether the system made enough progress is checked by {@code Liveness}.
  *
  * <p>Reads and writes are measured separately, under the keys {@code read} and {@code write}; see
  * {@link Unavailability}. A number outside these keys is the worse of the two. Bookkeeping such as watch polls is
@@ -111,14 +111,7 @@ public final class Availability implements Checker {
         details.put("errorsWithoutFault", errorsWithoutFault(history, faults));
         details.put("byFamily", families(byFamily));
         details.put("faults", described);
-        List<String> never = served.byF().entrySet().stream()
-                .filter(kind -> kind.getValue().isEmpty())
-                .map(Map.Entry::getKey)
-                .toList();
-        return never.isEmpty()
-                ? CheckResult.of(NAME, Verdict.VALID, reason(kinds, faults, calm), details)
-                : CheckResult.of(
-                        NAME, Verdict.UNKNOWN, "no " + String.join(", no ", never) + " succeeded at all", details);
+        return CheckResult.of(NAME, Verdict.VALID, reason(kinds, faults, calm), details);
     }
 
     private static Map<String, @Nullable Object> gaps(

@@ -104,18 +104,13 @@ class AvailabilityTest {
     }
 
     @Test
-    void isUnknownWhenNoWriteSucceededThoughReadsDid() {
+    void measuresAWriteThatNeverSucceededWithoutChangingTheVerdict() {
         reads(0, 0, 3_000, 10);
         add(1, "write", Type.INVOKE, 3_010);
-        int withoutOutcome = operations.size();
         add(1, "write", Type.INFO, 4_010);
 
-        assertThat(check(BOTH).verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(check(BOTH).reason()).isEqualTo("no write succeeded at all");
-
-        operations.remove(withoutOutcome);
-        add(1, "write", Type.OK, 3_020);
         assertThat(check(BOTH).verdict()).isEqualTo(Verdict.VALID);
+        assertThat(part(check(BOTH).details(), "write").get("longestGapMs")).isEqualTo(1_000.0);
     }
 
     @Test

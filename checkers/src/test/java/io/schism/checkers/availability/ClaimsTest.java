@@ -37,10 +37,7 @@ class ClaimsTest {
                             (facts, said) -> said(history, said))
                     .add(
                             "no operation succeeded at all",
-                            (facts, said) -> successes(history, "").isEmpty())
-                    .add(
-                            "no (read|write)(?:, no (write))? succeeded at all",
-                            (facts, said) -> successes(history, said.group(1)).isEmpty());
+                            (facts, said) -> successes(history, "").isEmpty());
             String reason =
                     Availability.ofWhole().check(history, Budget.ofDefaults()).reason();
             for (String sentence : reason.split("; ", -1)) {
