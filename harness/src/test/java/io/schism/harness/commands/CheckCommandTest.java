@@ -196,8 +196,9 @@ class CheckCommandTest {
     @Test
     void doesNotCallARunValidWhoseHistoryWasCutOff() throws IOException {
         Path run = run("unique-ids", GOOD);
-        Map<String, Object> counted = Map.of("operations", 5L, "all", Map.of("ok", 4L, "fail", 0L, "info", 1L));
-        write(run, CheckResult.of("statistics", Verdict.VALID, "5 operations", counted));
+        Map<String, Object> counted = Map.of(
+                "operations", 3L, "byF", Map.of("generate", Map.of("ok", 2L, "info", 1L), "watch", Map.of("ok", 2L)));
+        write(run, CheckResult.of("statistics", Verdict.VALID, "3 operations", counted));
 
         CommandRun cut = CommandRun.of("check", run.toString());
         CommandRun chosen = CommandRun.of("check", run.toString(), "--model", "unique-ids");

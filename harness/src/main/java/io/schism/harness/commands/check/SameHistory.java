@@ -68,11 +68,17 @@ record SameHistory(Checker checker, CheckResult before, boolean samePromise) imp
                         Locale.ROOT, "history.jsonl was cut off: %,d of its %,d lines are there", left, lines));
     }
 
-    /** Each operation is a line, and so is its completion. */
+    /** Counts one line per invocation and one per completion. The totals cannot be used: they exclude bookkeeping. */
     private static long lines(Map<?, ?> counted) {
-        long lines = number(counted.get("operations"));
-        if (counted.get("all") instanceof Map<?, ?> outcomes) {
-            lines += number(outcomes.get("ok")) + number(outcomes.get("fail")) + number(outcomes.get("info"));
+        long lines = 0;
+        if (counted.get("byF") instanceof Map<?, ?> byName) {
+            for (Object each : byName.values()) {
+                if (each instanceof Map<?, ?> outcomes) {
+                    long completed =
+                            number(outcomes.get("ok")) + number(outcomes.get("fail")) + number(outcomes.get("info"));
+                    lines += 2 * completed + number(outcomes.get("open"));
+                }
+            }
         }
         return lines;
     }
