@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  * check.
  */
 public final class Findings {
-    private static final int SHOWN_PER_TITLE = 8;
-
     private final String checker;
+    private final int shownPerTitle;
     private final List<Evidence> evidence = new ArrayList<>();
     private final Map<String, Long> counts = new LinkedHashMap<>();
     private OptionalLong first = OptionalLong.empty();
@@ -35,6 +34,13 @@ public final class Findings {
      */
     public Findings(String checker) {
         this.checker = checker;
+        this.shownPerTitle = Budget.DEFAULT_EVIDENCE;
+    }
+
+    /** Creates an empty collection that keeps as much evidence as the budget allows. */
+    public Findings(String checker, Budget budget) {
+        this.checker = checker;
+        this.shownPerTitle = budget.evidence();
     }
 
     /**
@@ -56,7 +62,7 @@ public final class Findings {
         if (completed.isPresent() && completed.getAsLong() < first.orElse(Long.MAX_VALUE)) {
             first = completed;
         }
-        if (counts.merge(title, 1L, Long::sum) <= SHOWN_PER_TITLE) {
+        if (counts.merge(title, 1L, Long::sum) <= shownPerTitle) {
             evidence.add(one);
         }
     }

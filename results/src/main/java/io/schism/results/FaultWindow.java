@@ -1,7 +1,10 @@
 package io.schism.results;
 
 import io.schism.nemesis.target.Link;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param injectionMillis how long injecting took, in milliseconds, or null when unknown
  * @param down the nodes that did nothing while it was in force; empty for runs of older versions
  * @param cut the links on which nothing passed meanwhile; empty for runs of older versions
+ * @param measures what was measured to verify it, by the ids that the fault defines
  */
 public record FaultWindow(
         long id,
@@ -36,11 +40,47 @@ public record FaultWindow(
         String problem,
         @Nullable Double injectionMillis,
         List<String> down,
-        List<Link> cut) {
+        List<Link> cut,
+        Map<String, Object> measures) {
     public FaultWindow {
         targets = List.copyOf(targets);
         down = List.copyOf(down);
         cut = List.copyOf(cut);
+        measures = Collections.unmodifiableMap(new LinkedHashMap<>(measures));
+    }
+
+    /** Creates a fault without measurements. */
+    public FaultWindow(
+            long id,
+            String fault,
+            String variant,
+            String name,
+            List<String> targets,
+            @Nullable Long planned,
+            @Nullable Long begun,
+            @Nullable Long healed,
+            @Nullable Boolean happened,
+            String evidence,
+            String problem,
+            @Nullable Double injectionMillis,
+            List<String> down,
+            List<Link> cut) {
+        this(
+                id,
+                fault,
+                variant,
+                name,
+                targets,
+                planned,
+                begun,
+                healed,
+                happened,
+                evidence,
+                problem,
+                injectionMillis,
+                down,
+                cut,
+                Map.of());
     }
 
     /** True when a measurement proves that it happened. A fault without proof counts as not happened. */

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * position that was reached in the term of the renewal.
  *
  * <p>Anomalies: {@code died-early}, {@code outlived}, and {@code renewed-after-revocation}, when a leader renews a lease whose revocation was
- * acknowledged in its own term. One pass; ignores the budget.
+ * acknowledged in its own term. One pass; ignores the time budget.
  */
 public final class Lease implements Checker {
     private static final String NAME = "lease";
@@ -82,7 +82,7 @@ public final class Lease implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        Findings findings = new Findings(NAME, budget);
         Terms terms = new Terms(history);
         Map<@Nullable Object, LeaseGroup> groups = new HashMap<>();
         long present = 0;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Operations: {@code acquire}, {@code ok} with the token, an integer or a map {@code {"token": n}}; any other name but {@code release},
  * {@code ok} with a map {@code {"token": n, …}}, is an operation that the resource accepted. Each key is a lock and a resource of its own.
  * {@code info} and {@code fail} show no token and are left aside. Anomalies: {@code token-reused}, {@code token-went-back},
- * {@code stale-token-accepted}. Where a token came from is not asked: a resource can only compare. One pass; ignores the budget.
+ * {@code stale-token-accepted}. Where a token came from is not asked: a resource can only compare. One pass; ignores the time budget.
  */
 public final class Fencing implements Checker {
     private static final String NAME = "fencing";
@@ -31,7 +31,7 @@ public final class Fencing implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        Findings findings = new Findings(NAME, budget);
         Map<@Nullable Object, Tokens> acquired = new HashMap<>();
         Map<@Nullable Object, Tokens> accepted = new HashMap<>();
         for (int i = 0; i < history.size(); i++) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Operations: {@code acquire} and {@code release}, with any value; each key is a lock of its own. A process holds the lock for sure from the
  * completion of its {@code ok} acquire to the invocation of its release, whatever becomes of that; without a release, to the last operation
  * it completed, for a process that is heard of no more may have died, and its lease with it. An {@code info} acquire may hold the lock
- * without anybody knowing, and convicts nobody. Anomaly: {@code held-by-two}. One pass; ignores the budget.
+ * without anybody knowing, and convicts nobody. Anomaly: {@code held-by-two}. One pass; ignores the time budget.
  *
  * <p>A lock that expires cannot keep this promise when its holder is paused; {@link Fencing} is the promise that can be kept.
  */
@@ -35,7 +35,7 @@ public final class MutualExclusion implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        Findings findings = new Findings(NAME, budget);
         List<Hold> holds = holds(history);
         Map<@Nullable Object, List<Hold>> current = new HashMap<>();
         for (Hold hold : holds) {

@@ -115,7 +115,7 @@ public final class Replay implements Checker {
 
         Pass(History history, Budget budget) {
             this.history = history;
-            this.findings = new Findings(NAME);
+            this.findings = new Findings(NAME, budget);
             this.meter = BudgetMeter.start(budget);
             this.log = ChangeLog.of(history, findings);
             this.sources = new ChangeSources(history, log, leases, findings, meter);

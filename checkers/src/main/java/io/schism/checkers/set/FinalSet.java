@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * null for none, as a set reads that nobody has touched. Each key is a set of its own. Anomalies: {@code duplicated} (twice in the last read), {@code lost} (the {@code ok} add completed before the last read began,
  * which lacks the element) and
  * {@code unexpected} (nobody tried to add the element before the read ended, or the add failed). An {@code info} add may be there or not; an
- * add that was under way during the last read proves nothing. One pass; ignores the budget.
+ * add that was under way during the last read proves nothing. One pass; ignores the time budget.
  */
 public final class FinalSet implements Checker {
     private static final String NAME = "set";
@@ -54,7 +54,7 @@ public final class FinalSet implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         Map<@Nullable Object, Integer> lastReads = new HashMap<>();
-        Findings findings = new Findings(NAME);
+        Findings findings = new Findings(NAME, budget);
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
             findings.foreign(history, i, OPERATIONS);

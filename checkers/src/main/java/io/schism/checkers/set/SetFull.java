@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An {@code info} add may appear at any time or never. Elements that no read could have missed are {@code neverRead}. The latencies (of
  * staleness, from known to the last read that missed the element; of loss, from known to the last read that saw it) are in
- * milliseconds. Time is that of the reads themselves, elements × reads; ignores the budget.
+ * milliseconds. Time is that of the reads themselves, elements × reads; ignores the time budget.
  */
 public final class SetFull implements Checker {
     private static final String NAME = "set-full";
@@ -80,7 +80,7 @@ public final class SetFull implements Checker {
 
     @Override
     public CheckResult check(History history, Budget budget) {
-        Findings findings = new Findings(NAME);
+        Findings findings = new Findings(NAME, budget);
         Map<@Nullable Object, ElementTracker> trackers = new LinkedHashMap<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);

@@ -2,7 +2,7 @@ package io.schism.harness.bugs;
 
 import static io.schism.harness.bugs.KnownBug.row;
 
-import io.schism.results.cluster.Cause.Rule;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -70,7 +70,7 @@ public final class BugLedger {
                     .onlyEtcd("3.4.23")
                     .breaks("linearizable reads", "A member that is cut off answers from its own old state")
                     .reported("https://jepsen.io/analyses/etcd-3.4.3")
-                    .recognizedBy(Signature.of(Rule.OWN_COPY, "etcd", Map.of("read", "serializable")))
+                    .recognizedBy(Signature.of(Symptom.LOCAL_READ, "etcd", Map.of("read", "serializable")))
                     .guilty(ETCD + "--set read=serializable " + LEADER_FAULTS)
                     .healthy(ETCD + LEADER_FAULTS)
                     .convicted(3, 3, 30),
@@ -78,8 +78,8 @@ public final class BugLedger {
                     .breaks(
                             "linearizable reads",
                             "A deposed leader that does not know it yet answers from its own old state")
-                    .recognizedBy(
-                            Signature.of(Rule.DEPOSED_LEADER, "raft", Map.of("version", "3.3.0", "read", "default")))
+                    .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "raft", Map.of("read", "default"))
+                            .seenIn("3.3.0"))
                     .guilty(HELD_ANSWERS + " --set read=default")
                     .healthy(HELD_ANSWERS + " --set read=logged")
                     .convicted(2, 2, 39),
@@ -90,8 +90,8 @@ public final class BugLedger {
                             answers to earlier heartbeats release the read, although another leader accepts writes by \
                             then. Once an index was acknowledged, later reads at it ask nobody (since RATIS-1643). The \
                             healthy twin writes a log entry before each read""")
-                    .recognizedBy(Signature.of(
-                            Rule.DEPOSED_LEADER, "raft", Map.of("version", "3.3.0", "read", "linearizable")))
+                    .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "raft", Map.of("read", "linearizable"))
+                            .seenIn("3.3.0"))
                     .guilty(HELD_ANSWERS)
                     .healthy(HELD_ANSWERS + " --set read=logged")
                     .convicted(4, 5, 35),
@@ -102,7 +102,7 @@ public final class BugLedger {
                             on their own, so no fault of the cluster is needed. Checking the lock before each write does \
                             not help (workload lock-checked)""")
                     .reported("etcd-io/etcd#11457")
-                    .recognizedBy(Signature.of(Rule.LOST_LOCK, "etcd", Map.of("workload", "lock")))
+                    .recognizedBy(Signature.of(Symptom.EXPIRED_LOCK, "etcd", Map.of("workload", "lock")))
                     .guilty(ETCD + "--workload lock " + PAUSED_FOLLOWERS)
                     .healthy(ETCD + "--workload lock-fenced " + PAUSED_FOLLOWERS)
                     .convicted(5, 5, 34),
@@ -144,7 +144,7 @@ public final class BugLedger {
                             Members repeat a ReadIndex request with its old number, so late answers to the first request \
                             release reads that began after the leader was deposed. Fixed in 3.4.42, 3.5.28 and 3.6.9""")
                     .reported("etcd-io/etcd#20418")
-                    .recognizedBy(Signature.of(Rule.DEPOSED_LEADER, "etcd", Map.of("read", "linearizable"))
+                    .recognizedBy(Signature.of(Symptom.LATE_READ_INDEX, "etcd", Map.of("read", "linearizable"))
                             .fixedIn("3.4.42", "3.5.28", "3.6.9"))
                     .guilty(LATE_LEADER)
                     .healthy(LATE_LEADER + " --etcd-binary 3.5.28+")
@@ -199,7 +199,7 @@ public final class BugLedger {
                             renewed at its successor run out on its own clock, and it has them revoked. Fixed in 3.4.31 and \
                             3.5.13""")
                     .reported("etcd-io/etcd#15247", "etcd-io/etcd#12528")
-                    .recognizedBy(Signature.of(Rule.LEASES_AFTER_PAUSE, "etcd", Map.of())
+                    .recognizedBy(Signature.of(Symptom.STALLED_LEADER_REVOKES, "etcd", Map.of())
                             .fixedIn("3.4.31", "3.5.13"))
                     .guilty(SLOW_LEADER)
                     .healthy(SLOW_LEADER + " --etcd-binary 3.5.13+")
@@ -209,7 +209,8 @@ public final class BugLedger {
                             A leader that is cut off begins to revoke leases that are renewed at its successor, 16 at a time. When \
                             the partition is over, it is a follower, and the rest of the revocations goes out through the new leader. \
                             The healthy twin has a shorter election time-out, so the old leader steps down before leases run out""")
-                    .recognizedBy(Signature.of(Rule.LEASES_AFTER_PARTITION, "etcd", Map.of()))
+                    .recognizedBy(Signature.of(Symptom.PARTITIONED_LEADER_REVOKES, "etcd", Map.of())
+                            .seenIn("3.5", "3.6", "3.7"))
                     .guilty(CUT_LEADER)
                     .healthy(CUT_LEADER + " --set heartbeat=50ms --set election-timeout=250ms")
                     .convicted(9, 10, 43),
@@ -217,7 +218,8 @@ public final class BugLedger {
                     .breaks("a lease lives as long as it is renewed", """
                             A leader that wakes up after a pause believes that leases have run out, although they were renewed at its \
                             successor, and has them revoked. The healthy twin pauses followers""")
-                    .recognizedBy(Signature.of(Rule.LEASES_AFTER_PAUSE, "etcd", Map.of()))
+                    .recognizedBy(Signature.of(Symptom.PAUSED_LEADER_REVOKES, "etcd", Map.of())
+                            .seenIn("3.5", "3.6", "3.7"))
                     .guilty(PAUSED + "leader")
                     .healthy(PAUSED + "follower")
                     .convicted(5, 5, 44),
@@ -234,7 +236,7 @@ public final class BugLedger {
             row("etcd-unsafe-no-fsync", "etcd 3.4.23, --unsafe-no-fsync", "power failure of all nodes")
                     .onlyEtcd("3.4.23")
                     .breaks("durability", "Acknowledged writes that were never synced are lost when the power fails")
-                    .recognizedBy(Signature.of(Rule.POWER_LOSS, "etcd", Map.of("unsafe-no-fsync", "on")))
+                    .recognizedBy(Signature.of(Symptom.UNSYNCED_WRITE, "etcd", Map.of("unsafe-no-fsync", "on")))
                     .guilty(ETCD + "--set unsafe-no-fsync=on " + POWER)
                     .healthy(ETCD + POWER)
                     .convicted(2, 2, 27),
@@ -242,7 +244,8 @@ public final class BugLedger {
                     .breaks("durability", """
                             Writes are acknowledged before they are synced, and the power fails in between. Ratis syncs \
                             soon after, so the plan makes syncs slow first""")
-                    .recognizedBy(Signature.of(Rule.POWER_LOSS, "raft", Map.of("version", "3.3.0", "flush", "unsafe")))
+                    .recognizedBy(Signature.of(Symptom.UNSYNCED_WRITE, "raft", Map.of("flush", "unsafe"))
+                            .seenIn("3.3.0"))
                     .guilty("--system raft --nodes 3 --set flush=unsafe " + SLOW_SYNC)
                     .healthy("--system raft --nodes 3 " + SLOW_SYNC)
                     .convicted(9, 12, 14),
@@ -280,7 +283,37 @@ public final class BugLedger {
                     .healthy("--system raft --set read=logged " + LEASE_FAULTS)
                     .hunted(4));
 
+    /** A race that is too rare for {@code schism bugs} to reproduce, but that long runs meet. */
+    private static final Recognizable MISSING_PREV_KV = new Recognizable(
+            "etcd-first-event-lacks-previous-value",
+            Signature.of(Symptom.FIRST_EVENTS_LACK_PREV_KV, "etcd", Map.of()).seenIn("3.5", "3.6", "3.7"),
+            "read the previous value with a get when an event lacks it");
+
+    /** A bug that a failed run can be labeled with. */
+    record Recognizable(String id, Signature signature, String workaround) {}
+
     private BugLedger() {}
+
+    static List<Recognizable> recognizable() {
+        List<Recognizable> bugs = new ArrayList<>();
+        for (KnownBug bug : ALL) {
+            Signature signature = bug.signature();
+            if (signature != null) {
+                bugs.add(new Recognizable(bug.name(), signature, bug.mend()));
+            }
+        }
+        bugs.add(MISSING_PREV_KV);
+        return bugs;
+    }
+
+    /**
+     * Returns the name of a bug that a campaign can accept.
+     *
+     * @throws IllegalArgumentException if there is no such bug; the message lists the names
+     */
+    public static String requireKnown(String name) {
+        return name.equals(MISSING_PREV_KV.id()) ? name : named(name).name();
+    }
 
     /** All rows, in the order of the lists. */
     public static List<KnownBug> all() {

@@ -1,167 +1,219 @@
 package io.schism.harness.bugs;
 
 import io.schism.checkers.Budget;
+import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.HistoryOptions;
 import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.Operation;
-import io.schism.checkers.linear.Linearizable;
-import io.schism.checkers.model.Models;
-import io.schism.results.FaultWindow;
+import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.Cause;
-import io.schism.results.cluster.Cause.Rule;
 import io.schism.results.figures.RecordedCall;
 import io.schism.results.night.NightRun.Explanation;
 import io.schism.results.store.RunDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
-/** Says why an invalid run failed, and whether that is a bug of the ledger. Stateless. */
+/**
+ * Decides whether an invalid run shows a known bug. A label is confirmed only if the version is affected, the settings
+ * match, and every violation of the run has the bug's {@link Symptom}, including the violations that the report only
+ * counts. A run that meets some of these conditions only resembles the bug.
+ */
 public final class Recognition {
-    private Recognition() {}
+    /** A run with more violations of one kind is never confirmed as a known bug. */
+    private static final int MOST_VIOLATIONS = 2_000;
 
-    /** Why this run failed, as far as that can be told; nothing for a run that is not invalid or cannot be read. */
+    private final RunRecord run;
+    private final List<Checker> checkers;
+    private final Budget budget;
+    private final BudgetMeter meter;
+
+    private Recognition(RunRecord run, List<Checker> checkers, Budget budget) {
+        this.run = run;
+        this.checkers = checkers;
+        this.budget = budget;
+        this.meter = BudgetMeter.start(budget);
+    }
+
+    /**
+     * Returns the known bug that a run shows or resembles; empty if there is none or the run is not invalid.
+     *
+     * @param checkers the checkers of the workload, which are run again to find the violations that they left out
+     * @param budget limits the search; if it runs out, the label is not confirmed
+     */
+    public static Optional<BugLabel> label(RunRecord run, List<Checker> checkers, Budget budget) {
+        Recognition recognition = new Recognition(run, checkers, budget);
+        Optional<BugLabel> resembled = Optional.empty();
+        for (BugLedger.Recognizable bug : BugLedger.recognizable()) {
+            Optional<BugLabel> label =
+                    bug.signature().matchesSettings(run.info()) ? recognition.match(bug) : Optional.empty();
+            if (label.filter(BugLabel::confirmed).isPresent()) {
+                return label;
+            }
+            if (label.isPresent() && (resembled.isEmpty() || bug.signature().affects(run.info()))) {
+                resembled = label;
+            }
+        }
+        return resembled;
+    }
+
+    /**
+     * Returns the cause and the stored label of a run for a campaign's report. Only a confirmed label names a bug, so
+     * {@code accept} never hides a run that merely resembles one.
+     */
     public static Explanation of(RunDirectory run) {
+        String cause = cause(run).map(Cause::sentence).orElse("");
+        return run.readBugLabel()
+                .map(label -> label.confirmed()
+                        ? new Explanation(cause, label.id(), label.reason(), label.workaround())
+                        : new Explanation((cause + " " + label.describe()).strip(), "", "", ""))
+                .orElseGet(() -> new Explanation(cause, "", "", ""));
+    }
+
+    private static Optional<Cause> cause(RunDirectory run) {
         Optional<RunInfo> info = run.readInfo();
         Optional<CheckResult> result = run.readVerdict().filter(found -> found.verdict() == Verdict.INVALID);
         if (info.isEmpty() || result.isEmpty()) {
-            return Explanation.NONE;
+            return Optional.empty();
         }
         try {
             History history = HistoryReader.read(
                             run.historyFile(), HistoryOptions.ofDefaults().withTolerateTornEnd(true))
                     .history();
-            return of(new RunRecord(info.get(), history, run.readFaults(), result.get(), List.of(), run.readRoles()));
+            RunRecord record =
+                    new RunRecord(info.get(), history, run.readFaults(), result.get(), List.of(), run.readRoles());
+            return violations(record, result.get())
+                    .map(Violation::cause)
+                    .flatMap(Optional::stream)
+                    .findFirst();
         } catch (IOException | RuntimeException unreadable) {
-            // The page is worth less without the cause, but the failure counts all the same.
-            return Explanation.NONE;
-        }
-    }
-
-    static Explanation of(RunRecord run) {
-        List<Optional<Cause>> causes = causes(run);
-        String cause = causes.stream()
-                .flatMap(Optional::stream)
-                .findFirst()
-                .map(Cause::sentence)
-                .orElse("");
-        return BugLedger.all().stream()
-                .flatMap(
-                        bug -> why(run, causes, bug.signature())
-                                .map(why -> new Explanation(cause, bug.name(), why, bug.mend()))
-                                .stream())
-                .findFirst()
-                .orElseGet(() -> new Explanation(cause, "", "", ""));
-    }
-
-    /** Why the run is taken for this bug; empty when it is not. */
-    private static Optional<String> why(RunRecord run, List<Optional<Cause>> causes, @Nullable Signature signature) {
-        if (signature == null || !signature.fits(run.info()) || causes.isEmpty()) {
+            // The failure counts even if its cause is unknown.
             return Optional.empty();
         }
-        String made = "the run was made on " + signature.words(run.info()) + ", and ";
-        if (causes.stream()
-                .allMatch(cause ->
-                        cause.filter(found -> found.rule() == signature.cause()).isPresent())) {
-            return Optional.of(made
-                    + (causes.size() == 1
-                            ? "what is known to trigger the bug explains the contradiction"
-                            : "what is known to trigger the bug explains each of the " + causes.size()
-                                    + " contradictions"));
-        }
-        return signature.cause() == Rule.OWN_COPY && onlyReadsUnderFaults(run)
-                ? Optional.of(made + "without the reads under faults, which promise nothing there, nothing is wrong")
-                : Optional.empty();
     }
 
-    /**
-     * Whether everything is in order without the reads that began before the last fault was over. Reads from a node's own copy may be old then. Later ones
-     * stay, for a write that was lost would show in them.
-     */
-    private static boolean onlyReadsUnderFaults(RunRecord run) {
-        CheckResult whole = run.result();
-        List<CheckResult> broken = (whole == null ? List.<CheckResult>of() : whole.parts())
-                .stream().filter(part -> part.verdict() == Verdict.INVALID).toList();
-        if (broken.size() != 1 || !(broken.get(0).details().get("model") instanceof String model)) {
-            return false;
+    private Optional<BugLabel> match(BugLedger.Recognizable bug) {
+        Signature signature = bug.signature();
+        CheckResult result = run.result();
+        if (result == null || result.verdict() != Verdict.INVALID) {
+            return Optional.empty();
         }
-        long over = run.faults().stream()
-                .map(FaultWindow::healed)
-                .filter(Objects::nonNull)
-                .mapToLong(Long::longValue)
-                .max()
-                .orElse(0);
+        // Local reads may return anything while faults last, so the first violation need not fit a rule.
+        if (signature.symptom() != Symptom.LOCAL_READ
+                && violations(run, result).noneMatch(signature.symptom()::resembles)) {
+            return Optional.empty();
+        }
+        Optional<String> missing;
+        try {
+            missing = signature.affects(run.info())
+                    ? missingEvidence(signature.symptom(), result)
+                    : Optional.of(signature.describe(run.info()) + " is not known to be affected");
+        } catch (BudgetMeter.SpentException e) {
+            missing = Optional.of("there was no time to examine every violation");
+        }
+        if (missing.isPresent() && violations(run, result).noneMatch(signature.symptom()::resembles)) {
+            return Optional.empty();
+        }
+        String confirmation = signature.describe(run.info()) + " is affected, and the bug explains every violation";
+        return Optional.of(new BugLabel(bug.id(), missing.isEmpty(), missing.orElse(confirmation), bug.workaround()));
+    }
+
+    private Optional<String> missingEvidence(Symptom symptom, CheckResult result) {
+        return (result.parts().isEmpty() ? Stream.of(result) : result.parts().stream())
+                .filter(part -> part.verdict() == Verdict.INVALID)
+                .map(part -> part.details().containsKey("model")
+                        ? missingInLinearizability(symptom, part)
+                        : missingInEach(symptom, part).or(() -> missingInHidden(symptom, part)))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private Optional<String> missingInEach(Symptom symptom, CheckResult part) {
+        List<Violation> violations = violations(run, part).toList();
+        if (violations.isEmpty()) {
+            return Optional.of("that bug does not explain the verdict of the " + part.checker() + " checker");
+        }
+        for (Violation violation : violations) {
+            meter.checkTime();
+            Optional<String> missing = symptom.missingEvidence(violation, violations.size());
+            if (missing.isPresent()) {
+                return missing;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** A checker shows the first few violations of each kind. Another bug must not hide among the rest. */
+    private Optional<String> missingInHidden(Symptom symptom, CheckResult part) {
+        if (showsAll(part)) {
+            return Optional.empty();
+        }
+        return recheck(part, run.history(), budget.withEvidence(MOST_VIOLATIONS))
+                .filter(Recognition::showsAll)
+                .map(all -> missingInEach(symptom, all))
+                .orElse(Optional.of(
+                        "not every violation that the " + part.checker() + " checker found could be examined"));
+    }
+
+    private static boolean showsAll(CheckResult part) {
+        return part.details().get("anomalies") instanceof Map<?, ?> counts
+                && counts.values().stream()
+                                .mapToLong(count -> count instanceof Long number ? number : 0)
+                                .sum()
+                        == part.evidence().size();
+    }
+
+    /** A linearizability check stops at the first violation, so it is repeated without the reads that the bug affects. */
+    private Optional<String> missingInLinearizability(Symptom symptom, CheckResult part) {
+        Optional<String> missing = symptom == Symptom.LOCAL_READ ? Optional.empty() : missingInEach(symptom, part);
+        if (missing.isPresent()) {
+            return missing;
+        }
+        Predicate<RecordedCall> affected = symptom.affectedReads(run);
         List<Operation> others = new ArrayList<>();
-        boolean readLater = false;
         for (RecordedCall call : RecordedCall.of(run.history())) {
-            boolean read = call.invocation().f().equals("read");
-            boolean later = call.invocation().time() > over;
-            readLater |= read && later && call.outcome() == Operation.Type.OK;
-            if (!read || later) {
+            meter.work(1);
+            if (!call.invocation().f().equals("read") || !affected.test(call)) {
                 others.add(call.invocation());
                 Optional.ofNullable(call.completion()).ifPresent(others::add);
             }
         }
         others.sort(Comparator.comparingLong(Operation::index));
-        return readLater
-                && Linearizable.builder(Models.named(model))
-                                .build()
-                                .check(History.of(others), Budget.ofDefaults())
-                                .verdict()
-                        == Verdict.VALID;
-    }
-
-    /** Of every contradiction: those that the report shows, and those of keys that it only counts. */
-    private static List<Optional<Cause>> causes(RunRecord run) {
-        long end = run.history().operations().stream()
-                .mapToLong(Operation::time)
-                .max()
-                .orElse(0);
-        List<Optional<Cause>> causes = new ArrayList<>();
-        CheckResult whole = run.result();
-        for (CheckResult part : whole == null ? List.<CheckResult>of() : whole.parts()) {
-            if (part.details().get("invalidKeyCount") instanceof Long count
-                    && count > 1
-                    && part.details().get("model") instanceof String model) {
-                List<CheckResult> keys = keys(run.history(), model);
-                keys.forEach(key -> causes.addAll(Cause.ofAll(judged(run, key), end)));
-                if (keys.size() != count) {
-                    causes.add(Optional.empty()); // there is one that nobody has looked at
-                }
-            } else {
-                causes.addAll(Cause.ofAll(judged(run, part), end));
-            }
+        boolean readsRemain =
+                others.stream().anyMatch(each -> each.f().equals("read") && each.type() == Operation.Type.OK);
+        if (symptom == Symptom.LOCAL_READ
+                && !readsRemain
+                && missingInEach(symptom, part).isPresent()) {
+            return Optional.of("no read after the faults shows that the writes survived");
         }
-        return causes;
+        return recheck(part, History.of(others), budget)
+                        .filter(rest -> rest.verdict() == Verdict.VALID)
+                        .isPresent()
+                ? Optional.empty()
+                : Optional.of("the history is not shown to be linearizable without the reads that the bug affects");
     }
 
-    private static RunRecord judged(RunRecord run, CheckResult result) {
-        return new RunRecord(run.info(), run.history(), run.faults(), result, List.of(), run.roles());
+    private Optional<CheckResult> recheck(CheckResult part, History history, Budget limits) {
+        return checkers.stream()
+                .filter(checker -> checker.name().equals(part.checker()))
+                .findFirst()
+                .map(checker -> checker.check(history, limits));
     }
 
-    /** The report shows the simplest key only, so each is checked alone. */
-    private static List<CheckResult> keys(History history, String model) {
-        Map<@Nullable Object, List<Operation>> keys = new LinkedHashMap<>();
-        for (Operation operation : history.operations()) {
-            if (operation.ofClient() && operation.key() != null) {
-                keys.computeIfAbsent(operation.key(), key -> new ArrayList<>()).add(operation);
-            }
-        }
-        Linearizable checker = Linearizable.builder(Models.named(model)).build();
-        return keys.values().stream()
-                .map(operations -> checker.check(History.of(operations), Budget.ofDefaults()))
-                .filter(key -> key.verdict() == Verdict.INVALID)
-                .toList();
+    private static Stream<Violation> violations(RunRecord run, CheckResult result) {
+        return Stream.concat(
+                result.evidence().stream().map(evidence -> new Violation(run, evidence)),
+                result.parts().stream().flatMap(part -> violations(run, part)));
     }
 }

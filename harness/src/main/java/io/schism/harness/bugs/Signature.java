@@ -1,65 +1,78 @@
 package io.schism.harness.bugs;
 
 import io.schism.results.RunInfo;
-import io.schism.results.cluster.Cause;
 import java.lang.module.ModuleDescriptor.Version;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
- * By what a failed run is recognized as a known bug. Every fact must hold, and the cause must be that of each contradiction that the run shows: another
- * failure must not hide behind a known name. Immutable.
+ * What identifies a known bug in a failed run. Immutable.
  *
- * @param cause the rule that explains the contradictions
- * @param system its name
- * @param settings facts of the run, by their names in {@code run.json}; {@code workload} is one of them
- * @param fixed the first version of each minor one that has the fix, the oldest first; none when no version has it
+ * @param symptom what every violation of the run must show
+ * @param system the name of the affected system
+ * @param settings the required settings, by their names in {@code run.json}; {@code workload} is one of them
+ * @param releases the affected versions or release series, such as {@code 3.5}; empty for all
+ * @param fixed the first fixed version of each release series, oldest first; empty if there is no fix
  */
-record Signature(Cause.Rule cause, String system, Map<String, String> settings, List<String> fixed) {
-    /** A bug that no version has fixed. */
-    static Signature of(Cause.Rule cause, String system, Map<String, String> settings) {
-        return new Signature(cause, system, settings, List.of());
+record Signature(
+        Symptom symptom, String system, Map<String, String> settings, List<String> releases, List<String> fixed) {
+    /** Returns the signature of a bug that affects every version. */
+    static Signature of(Symptom symptom, String system, Map<String, String> settings) {
+        return new Signature(symptom, system, settings, List.of(), List.of());
     }
 
-    /** The same, but only in versions before these. */
+    /** Restricts the bug to the versions or release series in which it has been observed. */
+    Signature seenIn(String... versions) {
+        return new Signature(symptom, system, settings, List.of(versions), fixed);
+    }
+
+    /** Restricts the bug to the versions before these. */
     Signature fixedIn(String... versions) {
-        return new Signature(cause, system, settings, Arrays.asList(versions));
+        return new Signature(symptom, system, settings, releases, List.of(versions));
     }
 
-    /** Whether a run of this kind can have the bug. */
-    boolean fits(RunInfo run) {
+    /** Returns whether a run tested this system with these settings. */
+    boolean matchesSettings(RunInfo run) {
         return run.system().equals(system)
                 && settings.entrySet().stream()
-                        .allMatch(fact -> fact.getValue()
+                        .allMatch(setting -> setting.getValue()
                                 .equals(
-                                        fact.getKey().equals("workload")
+                                        setting.getKey().equals("workload")
                                                 ? run.workload()
-                                                : run.versions().get(fact.getKey())))
-                && (fixed.isEmpty() || before(run.versions().getOrDefault("version", "")));
+                                                : run.versions().get(setting.getKey())));
     }
 
-    private boolean before(String version) {
+    /** Returns whether the version that a run tested is known to have the bug. */
+    boolean affects(RunInfo run) {
+        String version = version(run);
+        return (releases.isEmpty() || releases.stream().anyMatch(release -> (version + ".").startsWith(release + ".")))
+                && (fixed.isEmpty() || beforeFix(version));
+    }
+
+    private boolean beforeFix(String version) {
         if (!version.matches("\\d+\\.\\d+\\.\\d+.*")) {
-            return false; // nobody knows whether it has the bug
+            return false;
         }
-        String minor = version.replaceFirst("\\.\\d+[^.]*$", ".");
+        String series = version.replaceFirst("^(\\d+\\.\\d+\\.).*", "$1");
         String fix = fixed.stream()
-                .filter(each -> each.startsWith(minor))
+                .filter(each -> each.startsWith(series))
                 .findFirst()
-                // What is newer than all fixes has them, and what is older never got one.
+                // A newer series has the fix, and an older one never got it.
                 .orElse(fixed.get(fixed.size() - 1));
         return Version.parse(version).compareTo(Version.parse(fix)) < 0;
     }
 
-    /** The facts in words: {@code raft 3.3.0 with read=linearizable}. */
-    String words(RunInfo run) {
-        String facts = String.join(
-                ", ",
-                settings.entrySet().stream()
-                        .filter(fact -> !fact.getKey().equals("version"))
-                        .map(fact -> fact.getKey() + "=" + fact.getValue())
-                        .toList());
-        return system + " " + run.versions().getOrDefault("version", "") + (facts.isEmpty() ? "" : " with " + facts);
+    /** Returns what a run tested, such as {@code raft 3.3.0 with read=linearizable}. */
+    String describe(RunInfo run) {
+        String required = settings.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return system + " " + version(run) + (required.isEmpty() ? "" : " with " + required);
+    }
+
+    private static String version(RunInfo run) {
+        return run.versions().getOrDefault("version", "");
     }
 }

@@ -2,7 +2,6 @@ package io.schism.harness.commands;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.harness.bugs.Recognition;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
 import io.schism.harness.commands.console.ProgressLine;
@@ -15,7 +14,6 @@ import io.schism.harness.run.RunOutcome;
 import io.schism.harness.run.TestRun;
 import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
-import io.schism.results.night.NightRun.Explanation;
 import io.schism.results.report.ConsoleSummary;
 import io.schism.results.store.Json;
 import io.schism.results.store.RunStore;
@@ -145,20 +143,7 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
         SafeWriter.printTrusted(
                 out,
                 "\n" + ConsoleSummary.of(outcome.record(), outcome.directory().toString(), Terminal.OUT.hasColours()));
-        out.print(known(explanation(outcome)) + suggestion(outcome.record().info()));
-    }
-
-    private static Explanation explanation(RunOutcome outcome) {
-        return verdict(outcome) == Verdict.INVALID
-                ? Recognition.of(RunStore.open(outcome.directory()))
-                : Explanation.NONE;
-    }
-
-    /** Whoever sees a red run first wants to know whether it is news. */
-    static String known(Explanation failure) {
-        return failure.bug().isEmpty()
-                ? ""
-                : "known   Probably a known bug: docs/reference/bugs.md#" + failure.bug() + "\n";
+        out.print(suggestion(outcome.record().info()));
     }
 
     /** Some systems have no faults by default, so that a first try is quick. What such a run shows is little. */
@@ -178,10 +163,9 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
         object.put("verdict", verdict(outcome).word());
         object.put("reason", outcome.result().reason());
         outcome.result().contradictedAt().ifPresent(time -> object.put("contradicted_at", time));
-        String bug = explanation(outcome).bug();
-        if (!bug.isEmpty()) {
-            object.put("known_bug", bug);
-        }
+        RunStore.open(outcome.directory())
+                .readBugLabel()
+                .ifPresent(label -> object.put(label.confirmed() ? "known_bug" : "resembles", label.id()));
         object.put("directory", outcome.directory().toString());
         object.put("seed", outcome.record().info().seed());
         object.put("operations", outcome.record().history().invocations());

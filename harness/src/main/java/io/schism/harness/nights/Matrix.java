@@ -68,7 +68,7 @@ record Matrix(
                 MatrixFile.NONE);
         check("workloads", matrix.workloads, Systems::workload);
         check("faults", matrix.faults, Matrix::known);
-        check("accept", matrix.accept, BugLedger::named);
+        check("accept", matrix.accept, BugLedger::requireKnown);
         return matrix;
     }
 

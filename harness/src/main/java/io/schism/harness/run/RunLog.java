@@ -19,6 +19,7 @@ import io.schism.nemesis.run.FaultEvent.Healed;
 import io.schism.nemesis.run.Problem;
 import io.schism.nemesis.target.Node;
 import io.schism.results.Amounts;
+import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.Exposures;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -238,20 +240,34 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         return NearMisses.since(time.toNanos(), info, directory.readFaults(), recorder.history());
     }
 
-    /** Writes the verdict, then the report. If the report fails, the verdict stays. */
-    RunOutcome conclude(CheckResult result, History history) {
+    /** Writes the verdict, then its known-bug label and the report. If either of those fails, the verdict stays. */
+    RunOutcome conclude(CheckResult result, History history, Function<RunRecord, Optional<BugLabel>> recognition) {
         RunInfo ended = info.endedAt(Instant.now());
         directory.writeInfo(ended);
         NodeLogScan.notes(directory.path()).forEach(this::note);
         directory.writeVerdict(result, List.copyOf(notes));
         RunRecord record = record(ended, result, history);
+        BugLabel label = null;
+        try {
+            label = recognition.apply(record).orElse(null);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            note("the run could not be compared with the known bugs: "
+                    + Heap.exhaustion(e).orElseGet(e::toString));
+        }
+        if (label != null) {
+            note(label.describe());
+        }
+        if (!record.notes().equals(List.copyOf(notes))) {
+            directory.writeVerdict(result, List.copyOf(notes), label);
+            record = record(ended, result, history);
+        }
         try {
             directory.writeReport(Report.html(record, directory.path().toString()));
             Report.picture(record).ifPresent(directory::writePicture);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
             // The page contains arbitrary answers of the system; an error in it must not lose the verdict.
             note("the report could not be written: " + Heap.exhaustion(e).orElseGet(e::toString));
-            directory.writeVerdict(result, List.copyOf(notes));
+            directory.writeVerdict(result, List.copyOf(notes), label);
             record = record(ended, result, history);
         }
         return new RunOutcome(directory.path(), result, record);

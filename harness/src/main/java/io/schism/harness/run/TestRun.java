@@ -2,7 +2,9 @@ package io.schism.harness.run;
 
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
+import io.schism.checkers.Checker;
 import io.schism.checkers.history.History;
+import io.schism.harness.bugs.Recognition;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.environment.InternalFailure;
@@ -26,6 +28,7 @@ import io.schism.workloads.generate.Context;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -276,10 +279,10 @@ public final class TestRun {
         verdict.add(log.exposures());
         progress.enter(Phase.CHECKING);
         narrator.accept("checking " + history.invocations() + " operations");
-        CheckResult result = verdict.judge(
-                workload.runCheckers(options, configuration.system().promise(configuration.settings())),
-                history,
-                Budget.ofDefaults().withTime(configuration.checkBudget()));
-        return log.conclude(result, history);
+        List<Checker> checkers =
+                workload.runCheckers(options, configuration.system().promise(configuration.settings()));
+        Budget budget = Budget.ofDefaults().withTime(configuration.checkBudget());
+        CheckResult result = verdict.judge(checkers, history, budget);
+        return log.conclude(result, history, run -> Recognition.label(run, checkers, budget));
     }
 }

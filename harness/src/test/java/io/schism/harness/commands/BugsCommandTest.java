@@ -7,7 +7,6 @@ import io.schism.harness.Needs;
 import io.schism.harness.bugs.BugLedger;
 import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.commands.console.ExitCode;
-import io.schism.results.night.NightRun.Explanation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -149,14 +148,5 @@ class BugsCommandTest {
 
         assertThat(run.exit()).isEqualTo(ExitCode.HARNESS.number());
         assertThat(run.err()).contains("docs/examples/sofajraft/README.md", "--with docs/examples/sofajraft/target");
-    }
-
-    @Test
-    void aRedRunLeadsToThePageOfItsKnownBug() throws IOException {
-        String line = RunSeries.known(new Explanation("", "etcd-leases-after-pause", "", ""));
-        String[] link = line.substring(line.indexOf("docs/")).strip().split("#");
-
-        assertThat(Files.readAllLines(Path.of("..", link[0]))).contains("## " + link[1]);
-        assertThat(RunSeries.known(Explanation.NONE)).isEmpty();
     }
 }

@@ -32,6 +32,13 @@ final class BugPage {
                             bug.measured().bounds()));
         }
         BugLedger.all().forEach(bug -> page.append(section(bug)));
+        page.append("""
+
+                ## etcd-first-event-lacks-previous-value
+
+                etcd 3.5 to 3.7. The first events of a new watch can lack their `prev_kv`. The race is too rare for `./schism bugs`,
+                but long runs of `store` meet it. [The report](../found/etcd-first-event-lacks-previous-value.md) has a script that reproduces it.
+                """);
         return page.toString();
     }
 

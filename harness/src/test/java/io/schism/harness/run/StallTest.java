@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,7 @@ class StallTest {
             log.recorder().record(0, Type.INVOKE, "read", "k", null, null);
             clock.set(20 * SECOND);
             log.recorder().record(0, Type.OK, "read", "k", null, null);
-            outcome = log.conclude(CheckResult.valid("run", "ok"), log.history());
+            outcome = log.conclude(CheckResult.valid("run", "ok"), log.history(), run -> Optional.empty());
         }
 
         assertThat(directory.faultsFile())

@@ -9,14 +9,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What a power failure has to do with a contradiction. */
 final class PowerLoss {
-    /** In the evidence of a power failure, for each node that lost something. */
-    private static final Pattern SOME_LOST = Pattern.compile("[1-9][0-9,]* of ");
-
     private final Facts facts;
     private final RecordedCall wrong;
 
@@ -73,7 +69,11 @@ final class PowerLoss {
     private Stream<FaultWindow> powerFailures() {
         return facts.run().faults().stream()
                 .filter(fault -> fault.fault().equals("power") && fault.proven() && fault.begun() != null)
-                .filter(fault -> SOME_LOST.matcher(fault.evidence()).results().count() * 2
+                .filter(fault -> fault.targets().stream()
+                                        .filter(node -> fault.measures().get(node) instanceof Number bytes
+                                                && bytes.longValue() > 0)
+                                        .count()
+                                * 2
                         > facts.run().info().nodes().size());
     }
 

@@ -91,8 +91,7 @@ record FailureKind(
     String known() {
         NightRun.Explanation known = clearest.explanation();
         return "This is the known bug " + known.bug() + (accepted ? ", which nightly.yaml accepts" : "") + ": "
-                + known.why() + ". To avoid it, " + known.mend() + ". ./schism bugs " + known.bug()
-                + " shows it alone.";
+                + known.why() + ". To avoid it, " + known.mend() + ". See docs/reference/bugs.md#" + known.bug() + ".";
     }
 
     String heading() {

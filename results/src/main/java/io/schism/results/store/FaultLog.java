@@ -31,6 +31,7 @@ final class FaultLog {
             List<Link> cut,
             @Nullable Boolean happened,
             String sentence,
+            @Nullable Map<String, Object> measures,
             String problem) {}
 
     /**
@@ -71,7 +72,8 @@ final class FaultLog {
                         .collect(Collectors.joining("; ")),
                 told(begun, Told::millis),
                 begun == null ? List.of() : begun.down,
-                begun == null ? List.of() : begun.cut);
+                begun == null ? List.of() : begun.cut,
+                evidence == null || evidence.measures == null ? Map.of() : evidence.measures);
     }
 
     private static <T> @Nullable T told(@Nullable Told line, Function<Told, @Nullable T> member) {

@@ -1,6 +1,7 @@
 package io.schism.results.store;
 
 import io.schism.checkers.CheckResult;
+import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;
@@ -102,7 +103,17 @@ public final class RunDirectory {
      * @param notes findings beside the verdict, one sentence each
      */
     public void writeVerdict(CheckResult result, List<String> notes) {
-        AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(result, notes)) + "\n");
+        writeVerdict(result, notes, null);
+    }
+
+    /** Writes or replaces {@code verdict.json} with the known bug that the run shows or resembles, if any. */
+    public void writeVerdict(CheckResult result, List<String> notes, @Nullable BugLabel label) {
+        AtomicFile.write(verdictFile(), Json.indented(VerdictFile.of(result, notes, label)) + "\n");
+    }
+
+    /** Returns the known bug that the run shows or resembles; empty if there is none or the run has no verdict. */
+    public Optional<BugLabel> readBugLabel() {
+        return read(verdictFile(), VerdictFile.class).map(VerdictFile::knownBug);
     }
 
     /** Writes or replaces {@code report.html}. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.results.BugLabel;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * {@code verdict.json}. The verdict comes first, so that lists of runs need not read the rest.
  *
  * @param contradictedAt in nanoseconds, as in the history; null without a contradiction
+ * @param knownBug the known bug that the run shows or resembles; null if there is none
  * @param notes findings beside the verdict, one sentence each
  * @param checkers an entry for each checker
  */
@@ -21,7 +23,11 @@ record VerdictFile(
         Verdict verdict,
         String reason,
 
-        @JsonProperty("contradicted_at") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long contradictedAt,
+        @JsonProperty("contradicted_at") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Long contradictedAt,
+
+        @JsonProperty("known_bug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        BugLabel knownBug,
 
         List<String> notes,
         List<CheckResult> checkers) {
@@ -29,13 +35,14 @@ record VerdictFile(
         Objects.requireNonNull(verdict, "verdict");
     }
 
-    static VerdictFile of(CheckResult result, List<String> notes) {
+    static VerdictFile of(CheckResult result, List<String> notes, @Nullable BugLabel label) {
         return new VerdictFile(
                 result.verdict(),
                 result.reason(),
                 result.contradictedAt().isPresent()
                         ? (Long) result.contradictedAt().getAsLong()
                         : null,
+                label,
                 notes,
                 result.parts().isEmpty() ? List.of(result) : result.parts());
     }

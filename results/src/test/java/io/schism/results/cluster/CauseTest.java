@@ -171,8 +171,7 @@ class CauseTest {
 
     @Test
     void findsTheWriteThatWasLostWithThePower() {
-        String lost = "unsynced bytes lost: 63,024 of n1, 50,616 of n2, 0 of n3";
-        faults.add(fault("power", 20.8, 20.9, NODES, NODES, List.of(), lost));
+        faults.add(powerFailure(Map.of("n1", 63_024L, "n2", 50_616L, "n3", 0L)));
         lostElement();
 
         assertThat(cause("lost", Map.of(), Map.of()))
@@ -186,8 +185,7 @@ class CauseTest {
         call(1, 21, 21.5, "changes", "b");
         assertThat(cause("members-disagree", Map.of("position", 49L), Map.of())).isEmpty();
 
-        faults.add(
-                fault("power", 20.8, 20.9, NODES, NODES, List.of(), "unsynced bytes lost: 7 of n1, 8 of n2, 9 of n3"));
+        faults.add(powerFailure(Map.of("n1", 7L, "n2", 8L, "n3", 9L)));
         assertThat(cause("members-disagree", Map.of("position", 49L), Map.of()))
                 .isEqualTo("n1, n2 and n3 lost power at 20.8 s and lost their unsynced writes; position 49, reported at"
                         + " 20.5 s, was another change at 21.5 s.");
@@ -196,9 +194,8 @@ class CauseTest {
     @Test
     void blamesNoPowerFailureThatLostNothingOrHitAFew() {
         lostElement();
-        faults.add(
-                fault("power", 20.8, 20.9, NODES, NODES, List.of(), "unsynced bytes lost: 0 of n1, 0 of n2, 0 of n3"));
-        faults.add(fault("power", 20.8, 20.9, List.of("n1"), List.of("n1"), List.of(), "unsynced bytes lost: 9 of n1"));
+        faults.add(powerFailure(Map.of("n1", 0L, "n2", 0L, "n3", 0L)));
+        faults.add(powerFailure(Map.of("n1", 9L)));
 
         assertThat(cause("lost", Map.of(), Map.of())).isEmpty();
     }
@@ -403,6 +400,26 @@ class CauseTest {
             String evidence) {
         return new FaultWindow(
                 1, family, "", family, targets, null, nanos(from), nanos(to), true, evidence, "", null, down, cut);
+    }
+
+    private static FaultWindow powerFailure(Map<String, Object> lostBytes) {
+        List<String> nodes = lostBytes.keySet().stream().sorted().toList();
+        return new FaultWindow(
+                1,
+                "power",
+                "",
+                "power",
+                nodes,
+                null,
+                nanos(20.8),
+                nanos(20.9),
+                true,
+                "",
+                "",
+                null,
+                nodes,
+                List.of(),
+                lostBytes);
     }
 
     private static long nanos(double seconds) {

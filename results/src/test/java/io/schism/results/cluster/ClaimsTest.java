@@ -339,7 +339,8 @@ class ClaimsTest {
                     "",
                     null,
                     down,
-                    cut));
+                    cut,
+                    Map.of("n1", 63L, "n2", 50L, "n3", 9L)));
         }
     }
 }

@@ -149,7 +149,8 @@ class RunStoreTest {
                                 "",
                                 3.5,
                                 List.of("n4"),
-                                List.of()),
+                                List.of(),
+                                Map.of("pid", 4711L)),
                         new FaultWindow(
                                 2,
                                 "pause",

@@ -96,7 +96,8 @@ class StoredRunTest {
                                 "",
                                 229.625595,
                                 List.of("n1"),
-                                List.of()),
+                                List.of(),
+                                Map.of("n1", "paused")),
                         new FaultWindow(
                                 4,
                                 "partition",
@@ -111,7 +112,8 @@ class StoredRunTest {
                                 "",
                                 16.380157,
                                 List.of(),
-                                List.of(new Link("n1", "n3"), new Link("n2", "n3"))));
+                                List.of(new Link("n1", "n3"), new Link("n2", "n3")),
+                                Map.of("affected", 0L, "unit", "bytes", "links", List.of("n1→n3", "n2→n3"))));
     }
 
     @Test

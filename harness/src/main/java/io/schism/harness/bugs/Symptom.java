@@ -1,0 +1,239 @@
+package io.schism.harness.bugs;
+
+import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.Replay;
+import io.schism.results.FaultWindow;
+import io.schism.results.RoleChange;
+import io.schism.results.RunRecord;
+import io.schism.results.cluster.Cause;
+import io.schism.results.cluster.Cause.Rule;
+import io.schism.results.figures.RecordedCall;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a known bug shows in a run. A violation {@linkplain #resembles resembles} the bug if it has the same general
+ * cause. Other bugs share that cause, so each symptom also demands the {@linkplain #missingEvidence evidence} of its own
+ * mechanism. Symptoms read the history, faults, roles and evidence details, never the text of a message.
+ */
+enum Symptom {
+    /** A node serves a read from its local state, because the settings ask for that. */
+    LOCAL_READ(Rule.OWN_COPY),
+    /** A leader that has been replaced serves a read. */
+    STALE_LEADER_READ(Rule.DEPOSED_LEADER),
+    /** The same, released by heartbeat responses that arrived late. */
+    LATE_READ_INDEX(Rule.DEPOSED_LEADER),
+    /** A client acts as the holder of a lock after its lease has expired. */
+    EXPIRED_LOCK(Rule.LOST_LOCK),
+    /** Acknowledged writes are gone after most nodes lost unsynced data. */
+    UNSYNCED_WRITE(Rule.POWER_LOSS),
+    /** A leader that was paused or waited for its disk revokes leases that its successor renewed. */
+    STALLED_LEADER_REVOKES(Rule.LEASES_AFTER_PAUSE),
+    /** The same, but only after a pause. */
+    PAUSED_LEADER_REVOKES(Rule.LEASES_AFTER_PAUSE),
+    /** The same after a partition. */
+    PARTITIONED_LEADER_REVOKES(Rule.LEASES_AFTER_PARTITION),
+    /** The first events of a new watch have no prev_kv. */
+    FIRST_EVENTS_LACK_PREV_KV(null);
+
+    /** No lock workload uses a shorter lease. */
+    private static final long LOCK_TTL = TimeUnit.SECONDS.toNanos(2);
+
+    /** How long after a write a healthy follower may still lack it. */
+    private static final long REPLICATION_LAG = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** The race that drops prev_kv hits about one watch in thousands, so more cases in a run have another cause. */
+    private static final int MOST_RACES = 2;
+
+    private final @Nullable Rule rule;
+
+    Symptom(@Nullable Rule rule) {
+        this.rule = rule;
+    }
+
+    /** Returns whether a violation is of the kind that this bug causes. */
+    boolean resembles(Violation violation) {
+        return rule == null
+                ? violation.evidence().details().containsKey(Replay.LEADING_EVENTS_LACK_PREVIOUS)
+                : violation.cause(rule).isPresent();
+    }
+
+    /**
+     * Returns why a violation cannot be attributed to this bug, as a clause; empty if it can.
+     *
+     * @param total how many violations the run has
+     */
+    Optional<String> missingEvidence(Violation violation, int total) {
+        if (rule == null) {
+            return resembles(violation) ? firstEvents(violation, total) : unexplained(violation);
+        }
+        Optional<Cause> cause = violation.cause(rule);
+        if (cause.isEmpty()) {
+            return unexplained(violation);
+        }
+        return switch (this) {
+            case LATE_READ_INDEX -> lateResponses(violation);
+            case EXPIRED_LOCK -> expiredLock(violation.run(), cause.get());
+            case STALLED_LEADER_REVOKES, PAUSED_LEADER_REVOKES, PARTITIONED_LEADER_REVOKES ->
+                revokedByOldLeader(violation, cause.get());
+            default -> Optional.empty();
+        };
+    }
+
+    /** Returns a test for the reads that this bug can make stale. Without them, the history must be linearizable. */
+    Predicate<RecordedCall> affectedReads(RunRecord run) {
+        if (this == LOCAL_READ) {
+            long healed = run.faults().stream()
+                    .map(FaultWindow::healed)
+                    .filter(Objects::nonNull)
+                    .mapToLong(Long::longValue)
+                    .max()
+                    .orElse(0);
+            List<RecordedCall> writes = RecordedCall.of(run.history()).stream()
+                    .filter(call -> !call.invocation().f().equals("read") && end(call) > healed - REPLICATION_LAG)
+                    .toList();
+            // Later reads stay, because a lost write shows in them.
+            return read -> start(read) <= healed
+                    || writes.stream()
+                            .anyMatch(write -> start(write) < end(read)
+                                    && start(read) < end(write) + REPLICATION_LAG
+                                    && Objects.equals(
+                                            write.invocation().key(),
+                                            read.invocation().key()));
+        }
+        if (rule != Rule.DEPOSED_LEADER) {
+            return read -> false;
+        }
+        return read -> {
+            String node = run.info().nodeOf(read.invocation().process());
+            long term = run.roles().stream()
+                    .filter(change -> change.node().equals(node) && change.time() <= start(read))
+                    .mapToLong(RoleChange::term)
+                    .max()
+                    .orElse(Long.MAX_VALUE);
+            return elections(run).anyMatch(election -> election.term() > term && election.since() < end(read));
+        };
+    }
+
+    private static Optional<String> unexplained(Violation violation) {
+        return Optional.of(
+                "that bug does not explain the run's " + violation.evidence().title() + " violation");
+    }
+
+    private static Optional<String> unless(boolean present, String missing) {
+        return present ? Optional.empty() : Optional.of(missing);
+    }
+
+    private static Optional<String> firstEvents(Violation violation, int total) {
+        boolean othersHavePrevious = violation.run().history().operations().stream()
+                .anyMatch(operation -> operation.f().equals("changes")
+                        && field(operation, "previous") instanceof List<?> previous
+                        && !previous.isEmpty());
+        return unless(
+                        Boolean.TRUE.equals(violation.evidence().details().get(Replay.LEADING_EVENTS_LACK_PREVIOUS)),
+                        "the fault is not confined to the first events of a new watch")
+                .or(() -> unless(othersHavePrevious, "no watch of the run delivered any prev_kv"))
+                .or(() -> unless(total <= MOST_RACES, total + " watches are affected, and that race is rare"));
+    }
+
+    private static Optional<String> lateResponses(Violation violation) {
+        return unless(
+                violation.run().faults().stream()
+                        .filter(fault -> fault.proven() && fault.begun() != null && fault.begun() < violation.time())
+                        .filter(fault -> fault.healed() == null
+                                || fault.healed() + TimeUnit.SECONDS.toNanos(10) > violation.time())
+                        .anyMatch(fault ->
+                                Set.of("packet", "pause", "slow", "disk").contains(fault.fault())),
+                "no fault delayed the responses to the old leader");
+    }
+
+    private static Optional<String> expiredLock(RunRecord run, Cause cause) {
+        List<RecordedCall> acquired = succeeded(run, Set.of("acquire")).toList();
+        long requested = acquired.stream()
+                .filter(call -> end(call) == cause.from())
+                .mapToLong(Symptom::start)
+                .min()
+                .orElse(cause.from());
+        return unless(
+                acquired.stream().noneMatch(call -> end(call) > cause.from() && end(call) < requested + LOCK_TTL),
+                "the lock changed hands before the holder's lease can have expired");
+    }
+
+    /** The old leader revokes only leases that it knows, and only when they have expired by its own clock. */
+    private Optional<String> revokedByOldLeader(Violation violation, Cause cause) {
+        RunRecord run = violation.run();
+        List<FaultWindow> faults = run.faults().stream()
+                .filter(fault -> Objects.equals(fault.begun(), cause.from()))
+                .toList();
+        if (this == PAUSED_LEADER_REVOKES
+                && faults.stream().allMatch(fault -> fault.fault().equals("disk"))) {
+            return Optional.of("the old leader waited for its disk and was not paused");
+        }
+        List<Long> elected = elections(run)
+                .map(RoleChange::time)
+                .filter(time -> time > cause.from() && time < violation.time())
+                .sorted()
+                .toList();
+        if (elected.size() != 1) {
+            return Optional.of("the leader changed " + elected.size() + " times before the lease ended, not once");
+        }
+        List<RecordedCall> renewals = succeeded(run, Set.of("grant", "renew", "keep-alive"))
+                .filter(call -> end(call) < violation.time() && ofSameLease(call, violation))
+                .toList();
+        Optional<RecordedCall> grant = renewals.stream()
+                .filter(call -> call.invocation().f().equals("grant"))
+                .reduce((earlier, later) -> later);
+        if (grant.isEmpty() || start(grant.get()) > elected.get(0)) {
+            return Optional.of("the lease was not granted under the old leader");
+        }
+        long ttl = ttl(grant.get());
+        return unless(
+                renewals.stream().noneMatch(call -> end(call) < cause.from() && start(call) + ttl > violation.time()),
+                "the lease had not expired by the old leader's clock");
+    }
+
+    /** The replay checker names the lease. The lease checker uses the key of the operations. */
+    private static boolean ofSameLease(RecordedCall call, Violation violation) {
+        if (violation.evidence().details().get("lease") instanceof Long lease) {
+            return lease.equals(field(call.completion(), "lease"));
+        }
+        return violation.evidence().operations().stream()
+                .anyMatch(shown -> Objects.equals(shown.key(), call.invocation().key()));
+    }
+
+    private static long ttl(RecordedCall grant) {
+        if (field(grant.completion(), "seconds") instanceof Long seconds) {
+            return TimeUnit.SECONDS.toNanos(seconds);
+        }
+        return field(grant.invocation(), "ttl") instanceof Long millis ? TimeUnit.MILLISECONDS.toNanos(millis) : 0;
+    }
+
+    private static @Nullable Object field(@Nullable Operation operation, String name) {
+        return operation != null && operation.value() instanceof Map<?, ?> value ? value.get(name) : null;
+    }
+
+    private static Stream<RoleChange> elections(RunRecord run) {
+        return run.roles().stream().filter(change -> change.role() == RoleChange.Role.LEADER);
+    }
+
+    private static Stream<RecordedCall> succeeded(RunRecord run, Set<String> functions) {
+        return RecordedCall.of(run.history()).stream()
+                .filter(call -> call.outcome() == Operation.Type.OK
+                        && functions.contains(call.invocation().f()));
+    }
+
+    private static long start(RecordedCall call) {
+        return call.invocation().time();
+    }
+
+    private static long end(RecordedCall call) {
+        return Objects.requireNonNullElse(call.completion(), call.invocation()).time();
+    }
+}

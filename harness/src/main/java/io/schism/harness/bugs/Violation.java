@@ -1,0 +1,34 @@
+package io.schism.harness.bugs;
+
+import io.schism.checkers.CheckResult;
+import io.schism.checkers.Evidence;
+import io.schism.checkers.history.Operation;
+import io.schism.results.RunRecord;
+import io.schism.results.cluster.Cause;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** One violation that a checker found in a run. */
+record Violation(RunRecord run, Evidence evidence) {
+    /** Returns its cause if this rule explains it. Takes time in proportion to the history. */
+    Optional<Cause> cause(Cause.Rule rule) {
+        return cause().filter(cause -> cause.rule() == rule);
+    }
+
+    /** Returns its cause if any rule explains it. Takes time in proportion to the history. */
+    Optional<Cause> cause() {
+        CheckResult alone = CheckResult.invalid("", evidence.contradiction(), Map.of(), List.of(evidence));
+        long end = run.history().operations().stream()
+                .mapToLong(Operation::time)
+                .max()
+                .orElse(0);
+        return Cause.ofAll(new RunRecord(run.info(), run.history(), run.faults(), alone, List.of(), run.roles()), end)
+                .get(0);
+    }
+
+    /** Returns when the offending response arrived, in nanoseconds since the start of the run. */
+    long time() {
+        return evidence.completedAt().orElse(0);
+    }
+}
