@@ -70,7 +70,8 @@ public final class Bank implements Checker {
                 reads.take(List.of(history.get(history.pairOf(i)), operation));
             }
         }
-        if (reads.yardstick != null) {
+        // A first read that other reads contradict may be the wrong one, so nothing is derived from it.
+        if (reads.yardstick != null && (initial.isPresent() || reads.lowest == reads.highest)) {
             new Closing(history, reads.yardstick).judge(findings);
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -102,6 +103,10 @@ public final class Bank implements Checker {
         return value instanceof Map<?, ?> map ? map : null;
     }
 
+    private static String describe(Operation read) {
+        return "the read by process " + read.process() + " (operation " + read.index() + ")";
+    }
+
     private static long sum(Map<String, Long> balances) {
         return balances.values().stream().mapToLong(Long::longValue).sum();
     }
@@ -111,10 +116,12 @@ public final class Bank implements Checker {
         private final History history;
         private final Map<String, Long> least;
         private final Map<String, Long> most;
+        private final List<Operation> firstRead;
         private int lastTransfer = History.NONE;
 
         Closing(History history, Yardstick start) {
             this.history = history;
+            this.firstRead = start.from();
             this.least = new LinkedHashMap<>(start.balances());
             this.most = new LinkedHashMap<>(start.balances());
             int began = start.from().isEmpty()
@@ -177,7 +184,12 @@ public final class Bank implements Checker {
                 }
             }
             if (wrong != null) {
-                findings.add("wrong-balance", "process " + last.get(1).process() + " found " + wrong, last, Map.of());
+                findings.add(
+                        "wrong-balance",
+                        "process " + last.get(1).process() + " found " + wrong
+                                + (firstRead.isEmpty() ? "" : ", if " + describe(firstRead.get(1)) + " was right"),
+                        Stream.concat(firstRead.stream(), last.stream()).toList(),
+                        Map.of());
             }
         }
 
@@ -254,7 +266,7 @@ public final class Bank implements Checker {
                 if (!expected.balances().containsKey(account)) {
                     add(
                             "unexpected-account",
-                            "found account " + account + ", which there is not",
+                            "found account " + account + (expected.from().isEmpty() ? ", which there is not" : ""),
                             read,
                             expected.from());
                 }
@@ -280,6 +292,17 @@ public final class Bank implements Checker {
                 findings.again("wrong-total");
                 return;
             }
+            if (!expected.from().isEmpty()) {
+                Operation first = expected.from().get(1);
+                findings.add(
+                        "wrong-total",
+                        "Inconsistent totals: " + describe(first) + " returned " + expected.total() + ", but "
+                                + describe(read.get(1)) + " returned " + total
+                                + "; the initial total is unknown, so either may be wrong",
+                        Stream.concat(expected.from().stream(), read.stream()).toList(),
+                        Map.of("totals", List.of(expected.total(), total)));
+                return;
+            }
             Yardstick right = lastRight == null ? expected : lastRight;
             Mismatch mismatch = new Mismatch(history, right.from(), right.balances(), read, balances);
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -298,7 +321,10 @@ public final class Bank implements Checker {
         private void add(String title, String found, List<Operation> read, List<Operation> against) {
             findings.add(
                     title,
-                    "process " + read.get(1).process() + " " + found,
+                    "process " + read.get(1).process() + " " + found
+                            + (against.isEmpty()
+                                    ? ""
+                                    : ", unlike " + describe(against.get(1)) + "; either may be wrong"),
                     Stream.concat(against.stream(), read.stream()).toList(),
                     Map.of());
         }

@@ -76,14 +76,14 @@ final class Explanation {
         details.put("operationsBefore", (long) before);
         details.put("confirmed", confirmed);
         String contradiction = new Grounds.Wording(history, key).judged(calls.invoked(target)) + " "
-                + because(calls.actionOf(target), grounds, shrunk, states);
+                + because(target, grounds, shrunk, states);
         List<Operation> operations = operations(calls, grounds.beside());
         return new Evidence(
                 "nonlinearizable", contradiction, explanation(operations, contradiction), operations, details, null);
     }
 
-    private static String because(
-            Action found, Grounds grounds, Shrinker.Shrunk shrunk, List<@Nullable Object> states) {
+    private String because(int target, Grounds grounds, Shrinker.Shrunk shrunk, List<@Nullable Object> states) {
+        Action found = shrunk.calls().actionOf(target);
         if (found.impossible() != null) {
             return found.impossible();
         }
@@ -92,6 +92,10 @@ final class Explanation {
         }
         if (states.isEmpty()) {
             return "cannot be explained: it fits no order of the operations up to then";
+        }
+        if (shrunk.states().stream().anyMatch(state -> !found.after(state).isEmpty())) {
+            // The state is not the reason: the call is legal in it, as an acquire is when the lock is free.
+            return "cannot be explained: wherever it can take effect, " + rivals(shrunk.calls(), target);
         }
         String more = states.size() > STATES_NAMED ? " or one of " + (states.size() - STATES_NAMED) + " more" : "";
         String doubt = shrunk.unseen() == 0
@@ -104,6 +108,21 @@ final class Explanation {
                         .map(state -> state instanceof String text ? '"' + text + '"' : Grounds.Wording.text(state))
                         .collect(Collectors.joining(" or "))
                 + more + doubt;
+    }
+
+    /** Names the calls that completed while the target was pending, because its effect makes one of them illegal. */
+    private String rivals(Calls calls, int target) {
+        Grounds.Wording wording = new Grounds.Wording(history, key);
+        List<String> rivals = IntStream.range(0, calls.size())
+                .filter(call ->
+                        calls.returned(call) > calls.invoked(target) && calls.returned(call) < calls.returned(target))
+                .mapToObj(call -> wording.call(calls.invoked(call)))
+                .toList();
+        return "it conflicts with "
+                + (rivals.isEmpty() || rivals.size() > STATES_NAMED
+                        ? "an operation that"
+                        : String.join(" or ", rivals) + ", which")
+                + " completed in the meantime";
     }
 
     private String explanation(List<Operation> operations, String contradiction) {

@@ -50,8 +50,25 @@ class BankTest {
         assertThat(check(first + "1 invoke read ~ 1 ok read {\"a\":2,\"b\":1}", bank)
                         .verdict())
                 .isEqualTo(Verdict.VALID);
-        assertThat(result.reason()).isEqualTo("process 1 found 5 in all accounts together, not 3");
+        assertThat(result.reason())
+                .isEqualTo(
+                        "Inconsistent totals: the read by process 0 (operation 1) returned 3, but the read by process 1"
+                                + " (operation 3) returned 5; the initial total is unknown, so either may be wrong");
         assertThat(result.evidence().get(0).operations()).hasSize(4);
+    }
+
+    @Test
+    void derivesNoBalancesFromAFirstReadThatAnotherContradicts() {
+        String text = "0 invoke read ~ 0 ok read {\"a\":3,\"b\":5}"
+                + " ~ 1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":1} ~ 1 ok transfer"
+                + " ~ 2 invoke read ~ 2 ok read {\"a\":4,\"b\":6}";
+
+        assertThat(check(text, new Bank(Optional.empty())).evidence())
+                .singleElement()
+                .satisfies(evidence -> {
+                    assertThat(evidence.contradiction()).endsWith("either may be wrong");
+                    assertThat(evidence.details()).doesNotContainKey("failing");
+                });
     }
 
     @Test

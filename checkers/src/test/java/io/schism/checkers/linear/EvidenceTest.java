@@ -337,7 +337,49 @@ class EvidenceTest {
                                     : possible.containsAll(named)
                                             && (said.group(5) != null || possible.size() == named.size() + more);
                         })
+                .add(
+                        call + "wherever it can take effect, it conflicts with (.+) completed in the meantime",
+                        (history, said) -> {
+                            Call judged = history.named(said.group(1));
+                            return history.calls().stream()
+                                    .anyMatch(other -> other.end() > judged.begin() && other.end() < judged.end());
+                        })
                 .add(call + "it fits no order of the operations up to then", (history, said) -> true);
+    }
+
+    @Test
+    void namesTheRivalOfAnAcquireThatMayHaveFoundTheLockFree() {
+        History history = Lines.history("""
+                0 invoke acquire
+                1 invoke acquire
+                1 ok acquire
+                0 ok acquire
+                """);
+
+        assertThat(Linearizable.builder(Models.named("mutex"))
+                        .build()
+                        .check(history, Budget.ofDefaults())
+                        .reason())
+                .isEqualTo("acquire by process 0 (operation 3) cannot be explained: wherever it can take effect, it"
+                        + " conflicts with acquire by process 1 (operation 2), which completed in the meantime");
+    }
+
+    @Test
+    void namesTheRivalOfACasThatMayHaveFoundItsExpectedValue() {
+        History history = Lines.history("""
+                0 invoke write 1
+                0 ok write 1
+                0 invoke cas [1,2]
+                1 invoke cas [1,3]
+                1 ok cas [1,3]
+                0 ok cas [1,2]
+                """);
+
+        assertThat(Linearizable.builder(Models.named("cas-register"))
+                        .build()
+                        .check(history, Budget.ofDefaults())
+                        .reason())
+                .endsWith("by process 1 (operation 4), which completed in the meantime");
     }
 
     private static long times(String word) {

@@ -65,8 +65,8 @@ final class ShrinkCommand extends Subcommand {
             out.println(
                     steps.map(text -> "\n" + text)
                             .orElse(
-                                    shrink.stopped()
-                                            ? "stopped before the run failed again, so nothing is known yet"
+                                    shrink.interrupted()
+                                            ? "the search ended before the run failed again; run the same command to continue it"
                                             : "the run did not fail again, so it cannot be shrunk; try a longer run, or another run with the same failure"));
             String name = bug;
             if (steps.isPresent() && name != null) {

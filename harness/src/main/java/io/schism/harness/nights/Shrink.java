@@ -66,6 +66,7 @@ public final class Shrink {
     private final String anomaly;
     private final long began = System.nanoTime();
     private volatile boolean stopped;
+    private boolean interrupted;
     private Setup smallest;
     /** With as few nodes as will do, before any fault was taken away. */
     private Setup allFaults;
@@ -161,25 +162,28 @@ public final class Shrink {
         boolean complete = false;
         try {
             Setup begin = likeliestFails() ? likeliest : first;
+            smallest = begin;
             int failed = 0;
             for (int i = 0; i < FIRST && failed < 2 + i / 3; i++) {
                 failed += check.once(begin, () -> fails(begin)) ? 1 : 0;
             }
             narrator.accept(
                     (begin.equals(first) ? "as it is, it fails in " : "with these it fails in ") + check.odds(begin));
-            if (failed > 0) {
-                smallest = begin;
+            if (check.count(begin).failed() > 0) {
                 rate = check.rate(begin);
                 complete = reduce();
             }
         } catch (TimeUpException e) {
+            interrupted = true;
             narrator.accept((stopped ? "stopped" : "the time is up") + "; the same command goes on from here");
         }
         boolean failedAgain = check.count(smallest).failed() > 0;
         AtomicFile.write(folder.resolve("plan.jsonl"), smallest.plan());
         String steps = failedAgain
                 ? steps() + (complete ? "" : UNFINISHED)
-                : "Repeated with the same plan, it did not fail again: " + check.odds(first) + ".\n";
+                : interrupted
+                        ? "The time ran out before the run failed again. ./schism shrink continues the search.\n"
+                        : "Repeated with the same plan, it did not fail again: " + check.odds(first) + ".\n";
         if (!stopped) {
             // Without this file a night knows that there is more to do.
             AtomicFile.write(folder.resolve(STEPS), steps);
@@ -190,6 +194,11 @@ public final class Shrink {
     /** Whether the search was stopped before its end, so that its result is only the smallest run so far. */
     public boolean stopped() {
         return stopped;
+    }
+
+    /** Returns whether the budget or {@link #stop} ended the search early. */
+    public boolean interrupted() {
+        return interrupted;
     }
 
     /** Whether the run still fails with only the faults that were in force at the contradiction, which mostly leaves out most of them at once. */

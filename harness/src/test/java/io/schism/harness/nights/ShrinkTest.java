@@ -97,7 +97,36 @@ class ShrinkTest {
 
     @Test
     void beginsWithTheFaultsThatWereInForceAtTheContradiction() throws IOException {
-        // Given a contradiction from second 5 to 6, and faults of four seconds that begin at seconds 1 to 6
+        violationDuringThePartition();
+
+        assertThat(shrink(Duration.ofMinutes(10)).run()).isPresent();
+
+        assertThat(lines.get(1))
+                .isEqualTo(
+                        "first with only what was in force at the contradiction: partition:one at 4.0 s, kill:one at 5.0 s");
+        assertThat(lines.get(2)).isEqualTo("enough:     the other 4 faults can be left out");
+    }
+
+    @Test
+    void keepsAFailedTryWhenTheSearchEndsRightAfterIt() throws IOException {
+        violationDuringThePartition();
+        List<Shrink> search = new ArrayList<>();
+        search.add(new Shrink(
+                List.of("sh", folder.resolve("schism").toString()),
+                RunStore.open(run),
+                Duration.ofMinutes(10),
+                line -> {
+                    if (line.startsWith("enough:")) {
+                        search.get(0).stop();
+                    }
+                }));
+
+        assertThat(search.get(0).run().orElseThrow()).contains("This fails in 1 of 1 runs", "did not come to its end");
+        assertThat(run.resolve("shrunk/plan.jsonl")).content().hasLineCount(2);
+    }
+
+    /** Places a violation at second 5.5, and starts the faults at seconds 1 to 6. */
+    private void violationDuringThePartition() throws IOException {
         StringBuilder times = new StringBuilder(Files.readString(run.resolve("faults.jsonl")));
         for (int id = 1; id <= 6; id++) {
             for (String event : List.of("begun", "healed")) {
@@ -112,13 +141,6 @@ class ShrinkTest {
                     "evidence": [{"title": "", "contradiction": "", "explanation": "", "details": {}, "operations": [
                       {"index": 1, "time": 5500000000, "process": 0, "type": "ok", "f": "read", "value": 1}]}]"""));
         }
-
-        assertThat(shrink(Duration.ofMinutes(10)).run()).isPresent();
-
-        assertThat(lines.get(1))
-                .isEqualTo(
-                        "first with only what was in force at the contradiction: partition:one at 4.0 s, kill:one at 5.0 s");
-        assertThat(lines.get(2)).isEqualTo("enough:     the other 4 faults can be left out");
     }
 
     @Test
@@ -142,5 +164,6 @@ class ShrinkTest {
 
         assertThat(shrink.run()).isEmpty();
         assertThat(lines).contains("the time is up; the same command goes on from here");
+        assertThat(run.resolve("shrunk/steps.md")).content().startsWith("The time ran out");
     }
 }
