@@ -49,6 +49,9 @@ enum Symptom {
     /** How long after a write a healthy follower may still lack it. */
     private static final long REPLICATION_LAG = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** How long after an election a lease that ends may be the new leader's fault. */
+    private static final long TAKEOVER = TimeUnit.SECONDS.toNanos(2);
+
     /** The race that drops prev_kv hits about one watch in thousands, so more cases in a run have another cause. */
     private static final int MOST_RACES = 2;
 
@@ -181,8 +184,10 @@ enum Symptom {
                 .filter(time -> time > cause.from() && time < violation.time())
                 .sorted()
                 .toList();
-        if (elected.size() != 1) {
-            return Optional.of("the leader changed " + elected.size() + " times before the lease ended, not once");
+        // Queued revocations can outlast further elections, but a lease that ends right after one points to that
+        // leader.
+        if (elected.isEmpty() || elected.stream().skip(1).anyMatch(time -> violation.time() - time < TAKEOVER)) {
+            return Optional.of("the lease ended right after another election");
         }
         List<RecordedCall> renewals = succeeded(run, Set.of("grant", "renew", "keep-alive"))
                 .filter(call -> end(call) < violation.time() && ofSameLease(call, violation))
