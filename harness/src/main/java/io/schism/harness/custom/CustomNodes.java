@@ -41,6 +41,8 @@ final class CustomNodes implements Environment, ProcessControl {
     private final Map<Node, State> wanted = new ConcurrentHashMap<>();
     /** How often a node was started, in place of a process identifier. */
     private final Map<Node, Long> starts = new ConcurrentHashMap<>();
+    /** Why the last restart of a node failed; absent once one has succeeded. */
+    private final Map<Node, String> restartErrors = new ConcurrentHashMap<>();
 
     /** Daemons, because a paused node may keep a question for ever. */
     private static final ExecutorService QUESTIONS = Executors.newCachedThreadPool(DaemonThread.named("schism-ready"));
@@ -153,9 +155,13 @@ final class CustomNodes implements Environment, ProcessControl {
         return Optional.empty();
     }
 
-    /** Where the log is only the user knows, so this tells what {@link Cluster#ready} throws. */
+    /** Only the user knows where the log is, so this returns what {@link Cluster#restart} or {@link Cluster#ready} threw. */
     @Override
     public String logTail(Node node, int lines) {
+        String restartError = restartErrors.get(node);
+        if (restartError != null) {
+            return restartError;
+        }
         return answer(
                         () -> {
                             try {
@@ -196,7 +202,13 @@ final class CustomNodes implements Environment, ProcessControl {
     @Override
     public void start(Node node) {
         if (wanted.get(node) == State.DEAD) {
-            carryOut("restart(" + node + ")", () -> cluster.restart(node.name()));
+            try {
+                carryOut("restart(" + node + ")", () -> cluster.restart(node.name()));
+            } catch (FaultException e) {
+                restartErrors.put(node, String.valueOf(e.getMessage()));
+                throw e;
+            }
+            restartErrors.remove(node);
             wanted.remove(node);
             starts.merge(node, 2L, (old, first) -> old + 1);
         }

@@ -336,6 +336,12 @@ public final class RunOptions {
         return this;
     }
 
+    /** Sets how long to wait for the cluster to become ready, at the start and after the last fault. */
+    public RunOptions readyTimeout(Duration timeout) {
+        this.readyTimeout = timeout;
+        return this;
+    }
+
     public RunOptions rate(double perSecond) {
         this.rate = perSecond;
         return this;

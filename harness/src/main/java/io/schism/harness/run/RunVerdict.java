@@ -30,6 +30,11 @@ final class RunVerdict {
         findings.add(CheckResult.unknown(what, reason));
     }
 
+    /** Records that the cluster did not recover. This precedes the nemesis's problems, which are its symptoms. */
+    void notRecovered(String reason) {
+        findings.add(0, CheckResult.unknown("recovery", reason));
+    }
+
     /** A violation that the history alone does not show. */
     void found(CheckResult violation) {
         findings.add(violation);

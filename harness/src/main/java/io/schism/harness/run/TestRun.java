@@ -3,6 +3,7 @@ package io.schism.harness.run;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
+import io.schism.checkers.history.FaultPeriod;
 import io.schism.checkers.history.History;
 import io.schism.harness.bugs.Recognition;
 import io.schism.harness.environment.Environment;
@@ -235,10 +236,14 @@ public final class TestRun {
         } catch (RuntimeException e) {
             // The end of a log may follow; the log itself is beside the run.
             String message = environment.lost().orElse(String.valueOf(e.getMessage()));
+            Optional<String> diagnosis = environment.lost().isPresent()
+                    ? Optional.empty()
+                    : RecoveryFailure.diagnose(
+                            environment, system, FaultPeriod.in(log.recorder().history()));
             String why = "the cluster did not recover: "
                     + message.lines().findFirst().orElse(message);
             log.note(why + "; see its log under nodes/");
-            verdict.doubt("recovery", why);
+            verdict.notRecovered(diagnosis.orElse(why));
             log.unsavedWrites(environment.nodes()).ifPresent(verdict::found);
         }
     }
