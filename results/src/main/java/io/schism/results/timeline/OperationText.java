@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,10 @@ public final class OperationText {
         boolean answered = call.outcome() == Operation.Type.OK;
         Object asked = invocation.value();
         Object answer = completion == null ? null : completion.value();
+        if (asked instanceof Map && Set.of("get", "txn").contains(invocation.f())) {
+            // The response of a store does not repeat the keys or the comparisons of its request.
+            return plain(invocation.f(), asked, answered, answer);
+        }
         return cutAt(
                 LONGEST,
                 switch (invocation.f()) {
