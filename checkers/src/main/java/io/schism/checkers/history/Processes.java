@@ -77,7 +77,7 @@ final class Processes {
         if (completed && !invoked) {
             assumptions.note(
                     "the file has no invocations, so the order of operations of different processes was not judged");
-            return invoked(all);
+            return invoked(TimeOrder.ofCompletions(all, order, assumptions));
         }
         return TimeOrder.apply(all, order, assumptions);
     }

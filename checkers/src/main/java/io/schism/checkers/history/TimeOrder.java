@@ -49,6 +49,19 @@ final class TimeOrder {
         return operations;
     }
 
+    /** Returns the operations of a file without invocations in the order of their completion. */
+    static List<Operation> ofCompletions(List<Operation> completions, Order order, Assumptions assumptions) {
+        if (order == Order.LINES
+                || !inverted(completions)
+                || completions.stream().anyMatch(operation -> operation.ofClient() && operation.time() < 0)) {
+            return completions;
+        }
+        assumptions.note("the lines are not in time order, so operations were sorted by timestamp");
+        return completions.stream()
+                .sorted(Comparator.comparingLong(Operation::time))
+                .toList();
+    }
+
     /** An indeterminate completion orders nothing, and some recorders give it the time of its invocation. */
     private static boolean needsTime(Operation operation) {
         return operation.ofClient() && operation.type() != Operation.Type.INFO;

@@ -57,6 +57,8 @@ class CheckAssumptionsTest {
             0 invoke read nil "2024-01-01T00:00:00.5Z"; 0 ok read 1 "2024-01-01T00:00:01Z"; 1 invoke write 1 "2024-01-01T00:00:00.1Z"; 1 ok write 1 "2024-01-01T00:00:00.2Z" | | 0 | sorted
             # Both lines were written at completion, so the lines hide the overlap.
             0 invoke write 1 100; 0 ok write 1 1000; 1 invoke read nil 999; 1 ok read nil 2000 | | 0 | sorted
+            # Completions only, grouped by client.
+            0 ok write 1 100; 0 ok write 2 500; 1 ok read 1 200; 1 ok read 1 300 | | 0 | sorted
             # Newest line first.
             1 ok read 1 400; 1 invoke read nil 300; 0 ok write 1 200; 0 invoke write 1 100 | | 0 | sorted
             # Equal timestamps are concurrent between processes, and ordered within one.
@@ -181,6 +183,8 @@ class CheckAssumptionsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             w(1,5,0,0) w(2,6,0,0) r(1,5,1,1) r(2,0,1,1) | | 1 | strong-session-serializable
+            w(1,5,0,0) w(2,6,0,0) r(1,5,1,1) r(2,0,1,1) | --consistency read-atomic | 1 | invalid
+            w(1,5,0,0) w(2,6,0,0) r(1,5,1,1) r(2,6,1,1) | --consistency read-atomic | 0 | valid
             w(1,5,0,0) w(2,6,0,0) r(1,5,1,1) r(2,6,1,1) | | 0 | PolySI
             w(1,5,0,-1) w(2,6,0,0) r(1,5,1,1) r(2,6,1,1) | --consistency read-committed | 1 | G1a
             w(1,5,0,0) r(2,0,1,1) r(1,0,1,2) | | 0 | valid
