@@ -60,7 +60,7 @@ final class BruteForceIsolation {
                 continue;
             }
             for (int sees = 0; sees < 1 << order.size(); sees++) {
-                if (maySee(next, sees) && (!next.ok() || readsMatch(next, sees))) {
+                if (maySee(next, sees) && (!next.ok() || explains(next, sees))) {
                     order.add(next);
                     visible.add(sees);
                     if (extend(rest)) {
@@ -97,6 +97,25 @@ final class BruteForceIsolation {
             }
         }
         return true;
+    }
+
+    private boolean explains(Txn txn, int sees) {
+        return model.startsWith("monotonic") ? sees == 0 && explainsWithGrowingView(txn, 0, 0) : readsMatch(txn, sees);
+    }
+
+    /** Lets each micro-operation see more transactions than the one before it. */
+    private boolean explainsWithGrowingView(Txn txn, int index, int sees) {
+        if (index == txn.mops().size()) {
+            return true;
+        }
+        Txn single = new Txn(
+                txn.process(), txn.invoked(), txn.completed(), true, txn.mops().subList(index, index + 1));
+        for (int more = sees; more < 1 << order.size(); more = (more + 1) | sees) {
+            if (readsMatch(single, more) && explainsWithGrowingView(txn, index + 1, more)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean readsMatch(Txn txn, int sees) {

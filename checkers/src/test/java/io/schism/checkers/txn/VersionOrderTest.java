@@ -134,7 +134,7 @@ class VersionOrderTest {
     }
 
     @ParameterizedTest
-    @EnumSource(value = IsolationLevel.class, mode = EnumSource.Mode.EXCLUDE, names = "MONOTONIC_ATOMIC_VIEW")
+    @EnumSource(IsolationLevel.class)
     void agreesWithBruteForce(IsolationLevel level) {
         int valid = 0;
         int refuted = 0;
