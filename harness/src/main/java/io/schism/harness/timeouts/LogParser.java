@@ -4,6 +4,7 @@ import static io.schism.harness.timeouts.LogTimes.JSON_VALUE;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -158,8 +159,10 @@ final class LogParser {
         return true;
     }
 
+    /** Truncates to seconds as etcd 3.4 does in its Raft messages, or an election could appear to precede its trigger. */
     private static Optional<Trigger> trigger(String line) {
-        return LogTimes.timestamp(line).map(time -> new Trigger(ratisGroup(line).orElse(ETCD), time));
+        return LogTimes.timestamp(line)
+                .map(time -> new Trigger(ratisGroup(line).orElse(ETCD), time.truncatedTo(ChronoUnit.SECONDS)));
     }
 
     /** Returns the last group in the line, because the thread name before the message can be that of another. */

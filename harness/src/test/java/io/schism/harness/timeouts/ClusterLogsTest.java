@@ -141,6 +141,15 @@ class ClusterLogsTest {
     }
 
     @Test
+    void handlesTheTruncatedRaftTimestampsOfCapnslog() throws IOException {
+        assertThat(causes(
+                        "2026-12-26 05:02:11.310000 I | etcdserver: starting member a1 in cluster ff",
+                        "raft2026/12/26 05:02:11 INFO: a1 became leader at term 2",
+                        "raft2026/12/26 05:02:17 INFO: b2 became leader at term 3"))
+                .containsExactly(Cause.START, Cause.UNEXPLAINED);
+    }
+
+    @Test
     void doesNotExcuseAnElectionBecauseAFollowerRejoined() throws IOException {
         assertThat(causes(
                         at("10:00", "raft.node: c3 elected leader b2 at term 8"),
