@@ -19,6 +19,9 @@ public final class MalformedHistoryException extends RuntimeException {
 
     /** With the place in front; line and column count from 1. */
     static MalformedHistoryException at(String name, long line, long column, @Nullable String message) {
+        if (message != null && message.startsWith(name + " ")) {
+            return new MalformedHistoryException(message); // It is about the whole file.
+        }
         return new MalformedHistoryException(name + ":" + line + ":" + column + ": " + message);
     }
 }

@@ -61,8 +61,12 @@ final class Processes {
         boolean unusual = false;
         boolean invoked = false;
         boolean completed = false;
+        boolean ascending = true;
+        long previousTime = -1;
         int highest = -1;
         for (Operation operation : operations) {
+            ascending &= operation.time() >= previousTime;
+            previousTime = operation.time();
             unusual |= unusual(operation.process());
             highest = Math.max(highest, operation.process());
             boolean invocation = operation.type() == Operation.Type.INVOKE;
@@ -79,7 +83,7 @@ final class Processes {
                     "the file has no invocations, so the order of operations of different processes was not judged");
             return invoked(TimeOrder.ofCompletions(all, order, assumptions));
         }
-        return TimeOrder.apply(all, order, assumptions);
+        return ascending && order != HistoryOptions.Order.TIME ? all : TimeOrder.apply(all, order, assumptions);
     }
 
     // ---- processes

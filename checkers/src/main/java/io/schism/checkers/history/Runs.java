@@ -14,6 +14,9 @@ final class Runs {
      * restart too, but they share no process, so they stay together.
      */
     static List<List<Operation>> split(List<Operation> operations, boolean restartsAreRuns) {
+        if (operations.isEmpty() || operations.get(operations.size() - 1).index() == operations.size() - 1) {
+            return List.of(operations); // The index counts all lines.
+        }
         List<List<Operation>> runs = new ArrayList<>();
         int start = 0;
         long previous = -1;

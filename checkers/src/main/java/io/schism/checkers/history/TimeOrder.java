@@ -67,7 +67,7 @@ final class TimeOrder {
         return operation.ofClient() && operation.type() != Operation.Type.INFO;
     }
 
-    /** Returns whether any timestamp is below an earlier one. This is the only pass over most files. */
+    /** Returns whether any timestamp is below an earlier one. */
     private static boolean inverted(List<Operation> operations) {
         long latest = -1;
         for (Operation operation : operations) {

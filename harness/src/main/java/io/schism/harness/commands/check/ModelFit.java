@@ -48,17 +48,18 @@ final class ModelFit {
 
     /** Returns the names of the client operations that may have taken effect. */
     private static SortedSet<String> names(History history) {
-        SortedSet<String> names = new TreeSet<>();
+        Set<String> names = new HashSet<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
+            if (operation.type() != Operation.Type.INVOKE || !operation.ofClient() || names.contains(operation.f())) {
+                continue;
+            }
             int pair = history.pairOf(i);
-            if (operation.ofClient()
-                    && operation.type() == Operation.Type.INVOKE
-                    && (pair == History.NONE || history.get(pair).type() != Operation.Type.FAIL)) {
+            if (pair == History.NONE || history.get(pair).type() != Operation.Type.FAIL) {
                 names.add(operation.f());
             }
         }
-        return names;
+        return new TreeSet<>(names);
     }
 
     private static String listed(SortedSet<String> names) {
