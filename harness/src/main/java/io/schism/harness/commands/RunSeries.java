@@ -1,5 +1,6 @@
 package io.schism.harness.commands;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
@@ -12,7 +13,6 @@ import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOptions;
 import io.schism.harness.run.RunOutcome;
 import io.schism.harness.run.TestRun;
-import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
 import io.schism.results.report.ConsoleSummary;
 import io.schism.results.store.Json;

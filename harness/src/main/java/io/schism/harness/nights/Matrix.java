@@ -2,11 +2,11 @@ package io.schism.harness.nights;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.schism.checkers.Amounts;
 import io.schism.harness.bugs.BugLedger;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.Durations;
-import io.schism.results.Amounts;
 import io.schism.results.night.NightRun;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.schism.harness.nights;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Verdict;
 import io.schism.harness.bugs.Recognition;
 import io.schism.harness.environment.EnvironmentException;
@@ -7,7 +8,6 @@ import io.schism.harness.environment.docker.DockerCleanup;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.nights.RunProcess.Ended;
 import io.schism.nemesis.Polling;
-import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.night.EarlierNights;
 import io.schism.results.night.NightFolder;

@@ -1,8 +1,8 @@
 package io.schism.harness.nights;
 
+import io.schism.checkers.Amounts;
 import io.schism.nemesis.run.Aim;
 import io.schism.nemesis.run.Aiming;
-import io.schism.results.Amounts;
 import io.schism.results.night.NightRun;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,5 +1,6 @@
 package io.schism.harness.nights;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.Verdict;
@@ -9,7 +10,6 @@ import io.schism.harness.nights.RunProcess.Ended;
 import io.schism.harness.run.PlanFile;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.schedule.PlannedFault;
-import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.report.CommandLine;

@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.environment.Environment;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.catalog.FaultCatalog;
@@ -30,7 +31,6 @@ import io.schism.nemesis.target.MemoryControl;
 import io.schism.nemesis.target.Node;
 import io.schism.nemesis.target.SnapshotControl;
 import io.schism.nemesis.target.UpgradeControl;
-import io.schism.results.Amounts;
 import io.schism.workloads.Workload;
 import java.time.Duration;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package io.schism.harness.run;
 
-import io.schism.results.Amounts;
+import io.schism.checkers.Amounts;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;

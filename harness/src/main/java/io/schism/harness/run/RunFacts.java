@@ -1,9 +1,9 @@
 package io.schism.harness.run;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.system.SystemType;
 import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.target.Node;
-import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
 import io.schism.workloads.Workload;
 import io.schism.workloads.WorkloadOptions;

@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Stalls;
@@ -18,7 +19,6 @@ import io.schism.nemesis.run.FaultEvent.Begun;
 import io.schism.nemesis.run.FaultEvent.Healed;
 import io.schism.nemesis.run.Problem;
 import io.schism.nemesis.target.Node;
-import io.schism.results.Amounts;
 import io.schism.results.BugLabel;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
@@ -104,8 +104,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
     }
 
     /** Starts to poll the nodes for their state, and records their answers; null when the system does not offer {@link Replica}. */
-    @Nullable
-    ReplicaWatch watch(TestedSystem system, Environment environment) {
+    @Nullable ReplicaWatch watch(TestedSystem system, Environment environment) {
         return system.abilities().contains(Replica.class)
                 ? ReplicaWatch.start(system, environment, clock::nanos, directory.replicasFile())
                 : null;

@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -11,7 +12,6 @@ import io.schism.harness.run.RunProgress.Phase;
 import io.schism.harness.run.engine.PhaseEnd;
 import io.schism.nemesis.run.NemesisSummary;
 import io.schism.nemesis.run.Problem;
-import io.schism.results.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

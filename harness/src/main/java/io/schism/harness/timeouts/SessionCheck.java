@@ -1,10 +1,10 @@
 package io.schism.harness.timeouts;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Verdict;
 import io.schism.harness.timeouts.Check.Judgement;
 import io.schism.harness.timeouts.LivingClients.Ended;
 import io.schism.harness.timeouts.LivingClients.Trouble;
-import io.schism.results.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.schism.harness.timeouts;
 
-import io.schism.results.Amounts;
+import io.schism.checkers.Amounts;
 import java.time.Duration;
 
 /**

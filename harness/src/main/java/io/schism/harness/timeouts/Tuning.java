@@ -1,10 +1,10 @@
 package io.schism.harness.timeouts;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.environment.EnvironmentException;
 import io.schism.harness.simulation.Outages;
 import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.timeouts.Measurement.Event;
-import io.schism.results.Amounts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

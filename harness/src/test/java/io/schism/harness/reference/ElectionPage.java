@@ -1,11 +1,11 @@
 package io.schism.harness.reference;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.MeasuredElections;
 import io.schism.harness.simulation.NetworkSplit;
 import io.schism.harness.simulation.PublishedElections;
 import io.schism.harness.simulation.Times;
-import io.schism.results.Amounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,12 @@
 package io.schism.results.cluster;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.nemesis.Coverage;
-import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RoleChange;
 import io.schism.results.RunInfo;

@@ -1,8 +1,8 @@
 package io.schism.results.cluster;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreRequest;
-import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunRecord;
 import io.schism.results.Traffic;

@@ -1,6 +1,6 @@
 package io.schism.results.night;
 
-import io.schism.results.Amounts;
+import io.schism.checkers.Amounts;
 import io.schism.results.night.EarlierNights.Night;
 import io.schism.results.store.Json;
 import java.util.ArrayList;

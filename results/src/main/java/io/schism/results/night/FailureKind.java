@@ -1,6 +1,6 @@
 package io.schism.results.night;
 
-import io.schism.results.Amounts;
+import io.schism.checkers.Amounts;
 import io.schism.results.report.SvgImage;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.schism.results.night;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Verdict;
-import io.schism.results.Amounts;
 import io.schism.results.page.Page;
 import io.schism.results.report.CommandLine;
 import io.schism.results.report.Headline;

@@ -1,8 +1,8 @@
 package io.schism.results.report;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
-import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.figures.RecordedCall;

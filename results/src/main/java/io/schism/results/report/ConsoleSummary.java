@@ -1,10 +1,10 @@
 package io.schism.results.report;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.nemesis.Coverage;
-import io.schism.results.Amounts;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;
 import io.schism.results.cluster.Exposures;

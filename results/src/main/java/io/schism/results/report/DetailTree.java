@@ -1,6 +1,6 @@
 package io.schism.results.report;
 
-import io.schism.results.Amounts;
+import io.schism.checkers.Amounts;
 import io.schism.results.timeline.OperationText;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package io.schism.results.report;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.history.History;
-import io.schism.results.Amounts;
 import io.schism.results.figures.OperationFigures;
 import io.schism.results.figures.RunFigures;
 import io.schism.results.page.Page;

@@ -1,9 +1,9 @@
 package io.schism.results.report;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Evidence;
 import io.schism.checkers.history.History;
-import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.figures.RecordedCall;

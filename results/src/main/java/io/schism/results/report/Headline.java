@@ -1,8 +1,8 @@
 package io.schism.results.report;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
-import io.schism.results.Amounts;
 import io.schism.results.figures.OperationFigures;
 import io.schism.results.figures.RunFigures;
 import java.util.List;

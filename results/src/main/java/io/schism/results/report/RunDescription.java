@@ -1,8 +1,8 @@
 package io.schism.results.report;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.liveness.Liveness;
 import io.schism.checkers.stats.UnexpectedErrors;
-import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.RunInfo;
 import io.schism.results.RunRecord;

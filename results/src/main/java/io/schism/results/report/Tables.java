@@ -1,7 +1,7 @@
 package io.schism.results.report;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.history.Operation;
-import io.schism.results.Amounts;
 import io.schism.results.FaultWindow;
 import io.schism.results.figures.AvailabilityFigures;
 import io.schism.results.figures.ErrorFigures;

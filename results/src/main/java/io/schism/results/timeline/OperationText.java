@@ -1,7 +1,7 @@
 package io.schism.results.timeline;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.history.Operation;
-import io.schism.results.Amounts;
 import io.schism.results.figures.RecordedCall;
 import java.util.ArrayList;
 import java.util.List;

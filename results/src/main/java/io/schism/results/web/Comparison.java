@@ -1,7 +1,7 @@
 package io.schism.results.web;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
-import io.schism.results.Amounts;
 import io.schism.results.figures.AvailabilityFigures;
 import io.schism.results.figures.StatisticsFigures;
 import io.schism.results.page.Page;

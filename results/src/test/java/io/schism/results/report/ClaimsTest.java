@@ -2,6 +2,7 @@ package io.schism.results.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
@@ -9,7 +10,6 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import io.schism.checkers.linear.Linearizable;
 import io.schism.checkers.model.Models;
-import io.schism.results.Amounts;
 import io.schism.results.RunRecord;
 import io.schism.results.SampleRuns;
 import io.schism.results.figures.RunFigures;

@@ -1,10 +1,10 @@
 package io.schism.harness.commands.simulate;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.LeaderPauses;
 import io.schism.harness.simulation.Outages;
 import io.schism.harness.simulation.Times;
-import io.schism.results.Amounts;
 import io.schism.results.store.Json;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,12 +1,12 @@
 package io.schism.harness.commands.simulate;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Subcommand;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.simulation.ClusterModel;
 import io.schism.harness.simulation.Delay;
 import io.schism.harness.simulation.Network;
-import io.schism.results.Amounts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

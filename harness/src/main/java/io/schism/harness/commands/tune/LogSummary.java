@@ -1,11 +1,11 @@
 package io.schism.harness.commands.tune;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.harness.timeouts.ClusterLogs;
 import io.schism.harness.timeouts.ClusterLogs.Cause;
 import io.schism.harness.timeouts.ClusterLogs.Election;
 import io.schism.harness.timeouts.Timeouts;
-import io.schism.results.Amounts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.schism.harness.commands.tune;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Verdict;
 import io.schism.harness.simulation.Outages.Way;
 import io.schism.harness.timeouts.Check;
@@ -11,7 +12,6 @@ import io.schism.harness.timeouts.Recommendation;
 import io.schism.harness.timeouts.RuleOfThumb;
 import io.schism.harness.timeouts.Spread;
 import io.schism.harness.timeouts.Timeouts;
-import io.schism.results.Amounts;
 import io.schism.results.page.Page;
 import io.schism.results.store.Json;
 import java.time.Duration;

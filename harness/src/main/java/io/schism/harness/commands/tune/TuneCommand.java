@@ -1,5 +1,6 @@
 package io.schism.harness.commands.tune;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
@@ -17,7 +18,6 @@ import io.schism.harness.timeouts.SessionCheck;
 import io.schism.harness.timeouts.Timeouts;
 import io.schism.harness.timeouts.Tuning;
 import io.schism.nemesis.schedule.Durations;
-import io.schism.results.Amounts;
 import io.schism.results.store.Json;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,5 +1,6 @@
 package io.schism.harness.commands.tune;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.commands.console.Columns;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
@@ -8,7 +9,6 @@ import io.schism.harness.timeouts.Comparison;
 import io.schism.harness.timeouts.Comparison.Row;
 import io.schism.harness.timeouts.Conditions;
 import io.schism.harness.timeouts.Timeouts;
-import io.schism.results.Amounts;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.schism.harness.commands.tune;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Verdict;
 import io.schism.harness.commands.console.ExitCode;
 import io.schism.harness.commands.console.Interrupts;
@@ -10,7 +11,6 @@ import io.schism.harness.timeouts.LivingClients.Ended;
 import io.schism.harness.timeouts.LivingClients.Trouble;
 import io.schism.harness.timeouts.SessionCheck;
 import io.schism.harness.timeouts.Timeouts;
-import io.schism.results.Amounts;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.nio.file.Path;

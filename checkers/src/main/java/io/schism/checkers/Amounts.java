@@ -1,9 +1,9 @@
-package io.schism.results;
+package io.schism.checkers;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers and durations as people read them. */
+/** Formats numbers and durations for messages and reports. Thread-safe. */
 public final class Amounts {
     private static final double MICRO = 1e3;
     private static final double MILLI = 1e6;
