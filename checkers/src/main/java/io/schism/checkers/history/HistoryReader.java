@@ -189,7 +189,8 @@ public final class HistoryReader {
                 renames.getOrDefault(operation.f(), operation.f()),
                 operation.key(),
                 value,
-                operation.error());
+                operation.error(),
+                operation.node());
     }
 
     /** As UTF-8, or as UTF-16 where the file begins with that mark, as PowerShell writes it. */
@@ -254,8 +255,7 @@ public final class HistoryReader {
          *
          * @throws MalformedHistoryException when it cannot be read; the message names file, line and column
          */
-        @Nullable
-        Operation next() throws IOException;
+        @Nullable Operation next() throws IOException;
 
         /** What was left out at the torn end of the file; complete once {@link #next} answered null. */
         Optional<String> dropped();

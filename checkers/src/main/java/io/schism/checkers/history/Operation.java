@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the independent key it acts on, or null when the history has but one
  * @param value argument or result; a compare-and-set has {@code [old, new]}
  * @param error why it failed or is unknown, or null
+ * @param node the node that the request was sent to, or null if that was not recorded; used in messages only
  */
 public record Operation(
         long index,
@@ -30,7 +31,8 @@ public record Operation(
         String f,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object key,
         @Nullable Object value,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String node) {
     /** The process number of faults; never paired, never judged. */
     public static final int NEMESIS = -1;
 
@@ -69,6 +71,32 @@ public record Operation(
     public Operation {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(f, "f");
+    }
+
+    /** Creates an operation whose node is unknown. */
+    public Operation(
+            long index,
+            long time,
+            int process,
+            Type type,
+            String f,
+            @Nullable Object key,
+            @Nullable Object value,
+            @Nullable Object error) {
+        this(index, time, process, type, f, key, value, error, null);
+    }
+
+    /** Returns the name of the node ({@code n1}) for messages, or {@code process 3} if the node is unknown. */
+    public String source() {
+        return node == null ? "process " + process : node;
+    }
+
+    /**
+     * Returns the phrase that locates this operation in a message: {@code on n1}, or {@code by process 3} if the node
+     * is unknown.
+     */
+    public String origin() {
+        return (node == null ? "by " : "on ") + source();
     }
 
     /** An invocation or one of the three outcomes. */
@@ -129,21 +157,21 @@ public record Operation(
 
     /** The same at another index. */
     public Operation withIndex(long newIndex) {
-        return new Operation(newIndex, time, process, type, f, key, value, error);
+        return new Operation(newIndex, time, process, type, f, key, value, error, node);
     }
 
     /** The same at another time. */
     public Operation withTime(long newTime) {
-        return new Operation(index, newTime, process, type, f, key, value, error);
+        return new Operation(index, newTime, process, type, f, key, value, error, node);
     }
 
     /** The same by another process. */
     public Operation withProcess(int newProcess) {
-        return new Operation(index, time, newProcess, type, f, key, value, error);
+        return new Operation(index, time, newProcess, type, f, key, value, error, node);
     }
 
     /** The same with another key and value. */
     public Operation withKeyAndValue(@Nullable Object newKey, @Nullable Object newValue) {
-        return new Operation(index, time, process, type, f, newKey, newValue, error);
+        return new Operation(index, time, process, type, f, newKey, newValue, error, node);
     }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One operation as a JSON object: {@code index}, {@code time} unless it is -1, {@code process} (a number or {@code "nemesis"}),
- * {@code type}, {@code f}, {@code key} and {@code error} unless they are null, {@code value}. What {@link HistoryReader} reads back is equal
+ * {@code type}, {@code f}, {@code key}, {@code error} and {@code node} unless they are null, {@code value}. What {@link HistoryReader} reads back is equal
  * to what was written. Stateless.
  */
 public final class OperationJson {
@@ -38,6 +38,7 @@ public final class OperationJson {
     private static final SerializableString KEY = new SerializedString("key");
     private static final SerializableString VALUE = new SerializedString("value");
     private static final SerializableString ERROR = new SerializedString("error");
+    private static final SerializableString NODE = new SerializedString("node");
 
     private OperationJson() {}
 
@@ -73,6 +74,10 @@ public final class OperationJson {
         if (operation.error() != null) {
             generator.writeFieldName(ERROR);
             Values.write(generator, operation.error());
+        }
+        if (operation.node() != null) {
+            generator.writeFieldName(NODE);
+            generator.writeString(operation.node());
         }
         generator.writeEndObject();
     }

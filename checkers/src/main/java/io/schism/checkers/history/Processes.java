@@ -124,7 +124,8 @@ final class Processes {
                 operation.f(),
                 operation.key(),
                 operation.value(),
-                operation.error());
+                operation.error(),
+                operation.node());
     }
 
     /** Operations without a process, and which of them are open. */

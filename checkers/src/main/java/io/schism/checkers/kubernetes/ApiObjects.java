@@ -81,7 +81,8 @@ public final class ApiObjects implements Checker {
                 f,
                 operation.key(),
                 operation.value(),
-                operation.error());
+                operation.error(),
+                operation.node());
     }
 
     private static CheckResult renamed(History history, CheckResult watch) {

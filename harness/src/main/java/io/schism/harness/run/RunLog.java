@@ -83,7 +83,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
             return new RunLog(
                     directory,
                     info,
-                    Recorder.open(directory.historyFile(), clock),
+                    Recorder.open(directory.historyFile(), clock, info::nodeOf),
                     new JsonLines(directory.faultsFile()),
                     clock);
         } catch (IOException e) {

@@ -130,7 +130,7 @@ final class Discovery implements Checker {
         }
 
         private Operation read(Operation of, String instance, @Nullable Object found) {
-            return new Operation(of.index(), of.time(), process, of.type(), "read", instance, found, null);
+            return new Operation(of.index(), of.time(), process, of.type(), "read", instance, found, null, of.node());
         }
     }
 }

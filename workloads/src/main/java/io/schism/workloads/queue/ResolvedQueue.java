@@ -80,6 +80,7 @@ record ResolvedQueue(Checker judge) implements Checker {
                 operation.f(),
                 operation.key(),
                 operation.value(),
-                operation.error());
+                operation.error(),
+                operation.node());
     }
 }

@@ -62,7 +62,8 @@ final class ForeignWords {
                 f,
                 operation.key(),
                 value,
-                operation.error());
+                operation.error(),
+                operation.node());
     }
 
     /** Transactions of Kafka's tests. Each step becomes an operation; all but the first poll, or else the first message, have processes of their own. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ public final class Recorder implements AutoCloseable {
 
     private final Clock clock;
     private final OperationFile file;
+    private final IntFunction<String> nodeOf;
     private final Thread writer;
     private final Object lock = new Object();
 
@@ -35,7 +37,8 @@ public final class Recorder implements AutoCloseable {
     private boolean closed;
     private @Nullable String problem;
 
-    private Recorder(Clock clock, OperationFile file) {
+    private Recorder(Clock clock, OperationFile file, IntFunction<String> nodeOf) {
+        this.nodeOf = nodeOf;
         this.clock = clock;
         this.file = file;
         this.writer = DaemonThread.of("schism-recorder", this::write);
@@ -47,7 +50,17 @@ public final class Recorder implements AutoCloseable {
      * @throws IOException when it cannot be created
      */
     public static Recorder open(Path path, Clock clock) throws IOException {
-        Recorder recorder = new Recorder(clock, OperationFile.create(path));
+        return open(path, clock, process -> "");
+    }
+
+    /**
+     * Creates a history file whose operations name their node.
+     *
+     * @param nodeOf returns the node that a process is connected to, or an empty string if that is unknown
+     * @throws IOException if the file cannot be created
+     */
+    public static Recorder open(Path path, Clock clock, IntFunction<String> nodeOf) throws IOException {
+        Recorder recorder = new Recorder(clock, OperationFile.create(path), nodeOf);
         recorder.writer.start();
         return recorder;
     }
@@ -77,7 +90,17 @@ public final class Recorder implements AutoCloseable {
             if (closed) {
                 throw new IllegalStateException("the history is closed; " + f + " comes too late");
             }
-            Operation operation = new Operation(operations.size(), clock.nanos(), process, type, f, key, value, error);
+            String node = nodeOf.apply(process);
+            Operation operation = new Operation(
+                    operations.size(),
+                    clock.nanos(),
+                    process,
+                    type,
+                    f,
+                    key,
+                    value,
+                    error,
+                    node.isEmpty() ? null : node);
             operations.add(operation);
             int waiting = operations.size() - written;
             if (waiting == 1 || waiting == BATCH) {
