@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /**
  * A node for the workloads g-counter and pn-counter: additions at any node make one sum.
  *
- * <pre>./schism test --system maelstrom --node java --arg docs/examples/Counter.java --workload pn-counter --nodes 3</pre>
+ * <pre>./schism test --system maelstrom --binary java --arg docs/examples/Counter.java --workload pn-counter --nodes 3</pre>
  *
  * <p>Every node keeps its own additions apart, and tells the others its total. A total that arrives twice, late or out of order does no harm, because each
  * comes with a version and only a newer one counts. With {@code --arg increments} it tells only what was added since the last message. That is shorter, and

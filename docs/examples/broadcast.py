@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A node for the workload broadcast: every message reaches every node, also after a partition.
 
-    ./schism test --system maelstrom --node docs/examples/broadcast.py --workload broadcast
+    ./schism test --system maelstrom --binary docs/examples/broadcast.py --workload broadcast
 
 With `--arg forgetful` it sends each message to its neighbours once and never again. Without faults nobody notices.
 """

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Raft in one file: a linearizable key-value store for the workload lin-kv.
 
-    ./schism test --system maelstrom --node docs/examples/raft.py --workload lin-kv --nodes 3
+    ./schism test --system maelstrom --binary docs/examples/raft.py --workload lin-kv --nodes 3
 
 It follows "In Search of an Understandable Consensus Algorithm" by Ongaro and Ousterhout; the section numbers are those of the
 extended version. Left out: snapshots (section 7) and changes of membership (section 6).

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // A node for the workload unique-ids: no identifier comes twice, and no node has to ask another.
 //
-//     ./schism test --system maelstrom --node docs/examples/unique_ids.js --workload unique-ids
+//     ./schism test --system maelstrom --binary docs/examples/unique_ids.js --workload unique-ids
 //
 // With `--arg careless` it leaves its own name out of the identifiers.
 const careless = process.argv.includes("careless");

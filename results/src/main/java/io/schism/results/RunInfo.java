@@ -1,5 +1,6 @@
 package io.schism.results;
 
+import io.schism.nemesis.schedule.Aliases;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * How a run was started: the content of {@code run.json}. Immutable.
  *
  * @param workload name of the workload: {@code register}
- * @param system what was tested: {@code raft}, {@code etcd}
+ * @param system what was tested: {@code ratis}, {@code etcd}
  * @param environment where it ran: {@code local}, {@code docker}
  * @param nodes names of the nodes, in the order in which processes are spread over them
  * @param concurrency number of client threads; thread {@code i} talks to node {@code i mod nodes}; 0 when unknown
@@ -41,9 +42,32 @@ public record RunInfo(
             throw new IllegalArgumentException("concurrency (" + concurrency + ") must not be negative");
         }
         started = Objects.requireNonNullElse(started, Instant.EPOCH);
-        commandLine = List.copyOf(commandLine);
-        configuration = Collections.unmodifiableMap(new LinkedHashMap<>(configuration));
+        system = Aliases.resolve(Aliases.Kind.SYSTEM, system);
+        commandLine = Aliases.commandLine(commandLine);
+        configuration = Collections.unmodifiableMap(withCurrentNames(system, configuration));
         versions = Collections.unmodifiableMap(new LinkedHashMap<>(versions));
+    }
+
+    /** Translates the option names and values that an earlier release stored. */
+    private static Map<String, @Nullable Object> withCurrentNames(String system, Map<String, @Nullable Object> stored) {
+        Map<String, @Nullable Object> current = new LinkedHashMap<>();
+        stored.forEach((key, value) -> {
+            String option = Aliases.resolve(Aliases.Kind.OPTION, "--" + key);
+            current.put(option.substring(2), value instanceof String text ? Aliases.value(option, text) : value);
+        });
+        if (current.get("targets") instanceof List<?> targets) {
+            current.put(
+                    "targets",
+                    targets.stream()
+                            .map(target -> Aliases.value("--targets", String.valueOf(target)))
+                            .toList());
+        }
+        if (current.get("set") instanceof Map<?, ?> set) {
+            Map<String, String> settings = new LinkedHashMap<>();
+            set.forEach((name, value) -> settings.put(String.valueOf(name), String.valueOf(value)));
+            current.put("set", Aliases.settings(system, settings));
+        }
+        return current;
     }
 
     /** The same run, ended at this time. */

@@ -34,14 +34,14 @@ public final class SampleRuns {
         configuration.put("set", Map.of("read", "default"));
         return new RunInfo(
                 "register",
-                "raft",
+                "ratis",
                 "local",
                 NODES,
                 10,
                 42,
                 STARTED,
                 STARTED.plusSeconds(52),
-                List.of("./schism", "test", "--system", "raft", "--set", "read=default", "--seed", "42"),
+                List.of("./schism", "test", "--system", "ratis", "--set", "read=default", "--seed", "42"),
                 configuration,
                 Map.of("schism", "0.1.0", "ratis", "3.3.0", "java", "17.0.15"));
     }

@@ -60,7 +60,7 @@ public interface Workload {
         return false;
     }
 
-    /** Whether its runs get {@code --faults aimed} when nobody names faults. */
+    /** Whether its runs get {@code --faults targeted} when nobody names faults. */
     default boolean usuallyAimed() {
         return false;
     }

@@ -83,7 +83,8 @@ record Terms(Answers answers, Faults troubles) {
          * After these a node may begin anew: it was replaced by an empty one, or its files were damaged, and it was replaced afterwards, or the
          * whole cluster was put back to a snapshot.
          */
-        private static final Set<String> REPLACING = Set.of("wipe", "membership", "damage", "restore");
+        // Histories of earlier releases call corrupt-file "damage".
+        private static final Set<String> REPLACING = Set.of("wipe", "membership", "corrupt-file", "damage", "restore");
 
         /**
          * Whether a fault held the node at any time from the first answer to the second. A slow disk can keep a term in memory for seconds; killed

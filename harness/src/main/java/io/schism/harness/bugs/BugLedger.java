@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
 public final class BugLedger {
     private static final String ETCD = "--system etcd --nodes 3 ";
     private static final String LEADER_FAULTS =
-            "--faults partition:leader,pause:leader --fault-interval 3s --time-limit 20s";
+            "--faults partition@leader,pause@leader --fault-interval 3s --time-limit 20s";
     private static final String PAUSED_FOLLOWERS =
-            "--faults pause:follower --profile calm --fault-interval 4s --time-limit 15s";
-    private static final String KILLS = "--faults restart:one --fault-interval 1s --call-timeout 5s --time-limit 14s";
-    private static final String POWER = "--workload set --plan ledger:power-failure --time-limit 16s";
+            "--faults pause@follower --intensity low --fault-interval 4s --time-limit 15s";
+    private static final String KILLS = "--faults restart@one --fault-interval 1s --call-timeout 5s --time-limit 14s";
+    private static final String POWER = "--workload set --plan builtin:power-failure --time-limit 16s";
     private static final String SLOW_SYNC =
-            "--workload set --concurrency 1 --plan ledger:power-failure-while-syncing --time-limit 6s";
-    private static final String LEASE_FAULTS = "--faults pause:leader,partition:leader,clock:bump,clock:strobe"
+            "--workload set --concurrency 1 --plan builtin:power-failure-while-syncing --time-limit 6s";
+    private static final String LEASE_FAULTS = "--faults pause@leader,partition@leader,clock:bump,clock:strobe"
             + " --targets leader --fault-interval 2s --time-limit 15s";
     private static final String JETCD = "--system etcd --set client=jetcd-0.8.2";
     private static final String LOST_ANSWER = """
@@ -31,36 +31,35 @@ public final class BugLedger {
         "https://jepsen.io/analyses/jetcd-0.8.2", "etcd-io/etcd#14890", "etcd-io/jetcd#1445"
     };
     private static final String CATCH_UP =
-            ETCD + "--workload store --plan ledger:snapshot-catch-up --time-limit 32s --set snapshot-threshold=100";
+            ETCD + "--workload store --plan builtin:snapshot-catch-up --time-limit 32s --set snapshot-threshold=100";
     private static final String LATE_LEADER = ETCD + "--rate 400 --concurrency 30n"
-            + " --call-timeout 8s --time-limit 24s --plan ledger:late-then-mute-leader";
+            + " --call-timeout 8s --time-limit 24s --plan builtin:delay-then-drop-outbound";
 
     private static final String STORE = ETCD + "--workload store --faults none --time-limit 8s";
     private static final String FUTURE_WATCH = CATCH_UP + " --set known-bugs=20221";
     private static final String SLOW_LEADER =
-            ETCD + "--workload store --plan ledger:slow-leader --time-limit 25s --set known-bugs=15247";
+            ETCD + "--workload store --plan builtin:slow-leader --time-limit 25s --set known-bugs=15247";
 
     private static final String WITHOUT_FAST_RENEWAL = " --set flag=--feature-gates=FastLeaseKeepAlive=false";
-    private static final String CUT_LEADER = ETCD + "--etcd-binary 3.7 --workload lease --faults partition:leader"
+    private static final String CUT_LEADER = ETCD + "--binary 3.7 --workload lease --faults partition@leader"
             + " --fault-interval 8s --time-limit 40s" + WITHOUT_FAST_RENEWAL;
 
-    private static final String PAUSED =
-            ETCD + "--etcd-binary 3.7 --workload lease --fault-interval 5s --time-limit 40s" + WITHOUT_FAST_RENEWAL
-                    + " --faults pause:";
+    private static final String PAUSED = ETCD + "--binary 3.7 --workload lease --fault-interval 5s --time-limit 40s"
+            + WITHOUT_FAST_RENEWAL + " --faults pause:";
 
-    private static final String LATE_STATE = ETCD + "--etcd-binary 3.7 --workload lease --call-timeout 3s"
-            + " --plan ledger:late-state --time-limit 34s";
+    private static final String LATE_STATE =
+            ETCD + "--binary 3.7 --workload lease --call-timeout 3s" + " --plan builtin:slow-db-fsync --time-limit 34s";
 
-    private static final String DEAF_LEADER = "one-way, then full partition of the leader";
-    private static final String HELD_ANSWERS = "--system raft --nodes 3 --rate 300 --concurrency 20n"
-            + " --time-limit 23s --plan ledger:deaf-then-cut-leader";
+    private static final String LEADER_DROP_INBOUND = "one-way, then full partition of the leader";
+    private static final String HELD_ANSWERS = "--system ratis --nodes 3 --rate 300 --concurrency 20n"
+            + " --time-limit 23s --plan builtin:drop-inbound-then-partition-leader";
 
-    private static final String SLOW_LOG = "--system raft --nodes 5 --set read=logged --set heartbeat=200ms"
+    private static final String SLOW_LOG = "--system ratis --nodes 5 --set read=logged --set heartbeat=200ms"
             + " --set election-timeout=1500ms --rate 6 --concurrency 8n --time-limit 45s"
-            + " --plan ledger:slow-log-then-cut-leader";
+            + " --plan builtin:slow-fsync-then-partition-leader";
 
     private static final String JRAFT =
-            "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan ledger:";
+            "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan builtin:";
 
     /** The examples that bring systems, by the name of the system. */
     static final Map<String, String> EXAMPLES = Map.of("jraft-store", "docs/examples/sofajraft");
@@ -74,23 +73,23 @@ public final class BugLedger {
                     .guilty(ETCD + "--set read=serializable " + LEADER_FAULTS)
                     .healthy(ETCD + LEADER_FAULTS)
                     .convicted(3, 3, 30),
-            row("ratis-default-reads", "Apache Ratis 3.3.0, default reads", DEAF_LEADER)
+            row("ratis-default-reads", "Apache Ratis 3.3.0, default reads", LEADER_DROP_INBOUND)
                     .breaks(
                             "linearizable reads",
                             "A deposed leader that does not know it yet answers from its own old state")
-                    .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "raft", Map.of("read", "default"))
+                    .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "ratis", Map.of("read", "default"))
                             .seenIn("3.3.0"))
                     .guilty(HELD_ANSWERS + " --set read=default")
                     .healthy(HELD_ANSWERS + " --set read=logged")
                     .convicted(2, 2, 39),
-            row("ratis-linearizable-reads", "Apache Ratis 3.3.0, linearizable reads", DEAF_LEADER)
+            row("ratis-linearizable-reads", "Apache Ratis 3.3.0, linearizable reads", LEADER_DROP_INBOUND)
                     .breaks("linearizable reads", """
                             A read waits for heartbeats together with earlier reads at the same commit index \
                             (ReadIndexHeartbeats), and that index does not move while the leader is cut off. So late \
                             answers to earlier heartbeats release the read, although another leader accepts writes by \
                             then. Once an index was acknowledged, later reads at it ask nobody (since RATIS-1643). The \
                             healthy twin writes a log entry before each read""")
-                    .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "raft", Map.of("read", "linearizable"))
+                    .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "ratis", Map.of("read", "linearizable"))
                             .seenIn("3.3.0"))
                     .guilty(HELD_ANSWERS)
                     .healthy(HELD_ANSWERS + " --set read=logged")
@@ -136,7 +135,7 @@ public final class BugLedger {
                             3.4.25 and 3.5.8""")
                     .reported("etcd-io/etcd#15271")
                     .guilty(CATCH_UP)
-                    .healthy(CATCH_UP + " --etcd-binary 3.5.8+")
+                    .healthy(CATCH_UP + " --binary 3.5.8+")
                     .convicted(3, 3, 39),
             row("etcd-stale-linearizable-reads", "etcd 3.4.23 and 3.5.16", "delay to the leader, then partition")
                     .onlyEtcd("3.4.23", "3.5.16")
@@ -147,7 +146,7 @@ public final class BugLedger {
                     .recognizedBy(Signature.of(Symptom.LATE_READ_INDEX, "etcd", Map.of("read", "linearizable"))
                             .fixedIn("3.4.42", "3.5.28", "3.6.9"))
                     .guilty(LATE_LEADER)
-                    .healthy(LATE_LEADER + " --etcd-binary 3.5.28+")
+                    .healthy(LATE_LEADER + " --binary 3.5.28+")
                     .convicted(3, 5, 41),
             row("etcd-progress", "etcd 3.4.23, progress of watches", "none")
                     .onlyEtcd("3.4.23")
@@ -156,7 +155,7 @@ public final class BugLedger {
                             way. Fixed in 3.4.25 and 3.5.8""")
                     .reported("etcd-io/etcd#15220")
                     .guilty(STORE + " --set known-bugs=15220")
-                    .healthy(STORE + " --set known-bugs=15220 --etcd-binary 3.5.8+")
+                    .healthy(STORE + " --set known-bugs=15220 --binary 3.5.8+")
                     .convicted(12, 13, 12),
             row("etcd-compacted-deletion", "etcd 3.4.23, compaction at a deletion", "none")
                     .onlyEtcd("3.4.23")
@@ -165,7 +164,7 @@ public final class BugLedger {
                             told of it. Fixed in 3.4.34 and 3.5.16""")
                     .reported("etcd-io/etcd#18089")
                     .guilty(STORE + " --set known-bugs=18089")
-                    .healthy(STORE + " --set known-bugs=18089 --etcd-binary 3.5.16+")
+                    .healthy(STORE + " --set known-bugs=18089 --binary 3.5.16+")
                     .convicted(3, 3, 12),
             row("etcd-old-reads", "etcd 3.4 to 3.6, old reads in transactions", "none")
                     .breaks("equal copies", """
@@ -174,23 +173,23 @@ public final class BugLedger {
                             From then on the copies differ. The healthy twin compacts too, but reads no old revisions in \
                             transactions. Fixed in 3.7.0""")
                     .reported("etcd-io/etcd#18667")
-                    .guilty(STORE + " --set known-bugs=18089,18667 --etcd-binary 3.5.16+")
-                    .healthy(STORE + " --set known-bugs=18089 --etcd-binary 3.5.16+")
+                    .guilty(STORE + " --set known-bugs=18089,18667 --binary 3.5.16+")
+                    .healthy(STORE + " --set known-bugs=18089 --binary 3.5.16+")
                     .convicted(3, 3, 12),
             row("etcd-keys-without-leases", "etcd 3.7.4, ranges of keys alone", "none")
                     .breaks("a range says which lease a key goes with", """
                             Since 3.7.0 a range that asks for keys without their values is answered from the index, which does not know the leases. Not fixed in 3.7.4""")
                     .reported("etcd-io/etcd#22209")
-                    .guilty(STORE + " --set known-bugs=22209 --etcd-binary 3.7")
-                    .healthy(STORE + " --set known-bugs=22209 --etcd-binary 3.6")
+                    .guilty(STORE + " --set known-bugs=22209 --binary 3.7")
+                    .healthy(STORE + " --set known-bugs=22209 --binary 3.6")
                     .convicted(2, 3, 20),
             row("etcd-future-watch", "etcd 3.5.16, snapshot every 100 entries", "partition of 24 s")
                     .breaks("a watch begins where it was asked to", """
                             A watch waits for a revision that is still to come. When its member returns and receives a snapshot, \
                             the watch is told of the changes before that revision too. Fixed in 3.4.38, 3.5.22 and 3.6.2""")
                     .reported("etcd-io/etcd#20221")
-                    .guilty(FUTURE_WATCH + " --etcd-binary 3.5.16")
-                    .healthy(FUTURE_WATCH + " --etcd-binary 3.5.22+")
+                    .guilty(FUTURE_WATCH + " --binary 3.5.16")
+                    .healthy(FUTURE_WATCH + " --binary 3.5.22+")
                     .convicted(3, 5, 31),
             row("etcd-renewed-leases", "etcd 3.4.23, leases", "slow fsync of the leader")
                     .onlyEtcd("3.4.23")
@@ -202,7 +201,7 @@ public final class BugLedger {
                     .recognizedBy(Signature.of(Symptom.STALLED_LEADER_REVOKES, "etcd", Map.of())
                             .fixedIn("3.4.31", "3.5.13"))
                     .guilty(SLOW_LEADER)
-                    .healthy(SLOW_LEADER + " --etcd-binary 3.5.13+")
+                    .healthy(SLOW_LEADER + " --binary 3.5.13+")
                     .convicted(5, 5, 32),
             row("etcd-leases-after-partition", "etcd 3.5 to 3.7, leases", "partition of the leader")
                     .breaks("a lease lives as long as it is renewed", """
@@ -244,10 +243,10 @@ public final class BugLedger {
                     .breaks("durability", """
                             Writes are acknowledged before they are synced, and the power fails in between. Ratis syncs \
                             soon after, so the plan makes syncs slow first""")
-                    .recognizedBy(Signature.of(Symptom.UNSYNCED_WRITE, "raft", Map.of("flush", "unsafe"))
+                    .recognizedBy(Signature.of(Symptom.UNSYNCED_WRITE, "ratis", Map.of("flush", "unsafe"))
                             .seenIn("3.3.0"))
-                    .guilty("--system raft --nodes 3 --set flush=unsafe " + SLOW_SYNC)
-                    .healthy("--system raft --nodes 3 " + SLOW_SYNC)
+                    .guilty("--system ratis --nodes 3 --set flush=unsafe " + SLOW_SYNC)
+                    .healthy("--system ratis --nodes 3 " + SLOW_SYNC)
                     .convicted(9, 12, 14),
             row("ratis-composed-appends", "Apache Ratis 3.3.0, composed appends (its default)", "slow fsync, partition")
                     .breaks("equal copies", """
@@ -262,8 +261,8 @@ public final class BugLedger {
                     .breaks("linearizable reads", """
                             While a member is replaced in one step, a leader asks only the new members whether it still \
                             leads. Two of the old ones can have elected another. The healthy twin replaces nobody""")
-                    .guilty(JRAFT + "replace-while-cut")
-                    .healthy(JRAFT + "cut-new-leader")
+                    .guilty(JRAFT + "replace-during-partition")
+                    .healthy(JRAFT + "partition-new-leader")
                     .convicted(4, 5, 26),
             row("jraft-lease-reads", "SOFAJRaft 1.4.1, lease reads", "partition, quick restart")
                     .breaks("linearizable reads from a lease", """
@@ -279,8 +278,8 @@ public final class BugLedger {
                             clock extends it. It also ends the lease before it hands over leadership. One gap is left: a \
                             follower that hears its leader still votes for a candidate with a higher term (VoteContext \
                             skips that check), but only if that candidate has its whole log""")
-                    .guilty("--system raft --set read=lease " + LEASE_FAULTS)
-                    .healthy("--system raft --set read=logged " + LEASE_FAULTS)
+                    .guilty("--system ratis --set read=lease " + LEASE_FAULTS)
+                    .healthy("--system ratis --set read=logged " + LEASE_FAULTS)
                     .hunted(4));
 
     /** A race that is too rare for {@code schism bugs} to reproduce, but that long runs meet. */

@@ -1,5 +1,6 @@
 package io.schism.harness.bugs;
 
+import io.schism.nemesis.schedule.Aliases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -7,20 +8,21 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Fault plans that come with the ledger, for bugs that random faults rarely trigger: {@code --plan ledger:NAME}. */
+/** Fault plans that come with the ledger, for bugs that random faults rarely trigger: {@code --plan builtin:NAME}. */
 public final class BugPlans {
-    private static final String PREFIX = "ledger:";
+    private static final String PREFIX = "builtin:";
 
     private BugPlans() {}
 
     /**
      * The lines of a plan, in the format of {@code faults.jsonl}.
      *
-     * @param plan the value of {@code --plan}
+     * @param given the value of {@code --plan}
      * @return empty when it is a file and not a plan of the ledger
      * @throws IllegalArgumentException when the ledger has no plan of this name
      */
-    public static Optional<List<String>> lines(String plan) {
+    public static Optional<List<String>> lines(String given) {
+        String plan = Aliases.plan(given);
         if (!plan.startsWith(PREFIX)) {
             return Optional.empty();
         }

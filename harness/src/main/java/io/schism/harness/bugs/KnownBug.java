@@ -128,7 +128,7 @@ public record KnownBug(
 
     /** The system that is tested, as {@code --system} names it. */
     public String system() {
-        return argument(guilty, "--system").orElse("raft");
+        return argument(guilty, "--system").orElse("ratis");
     }
 
     /** The folder of the example that brings the system; empty for systems that come with Schism. */
@@ -139,23 +139,23 @@ public record KnownBug(
     /** The command line that makes a run with these arguments. */
     public String command(List<String> arguments) {
         return "./schism "
-                + example().map(folder -> "--with " + folder + "/target ").orElse("") + "test "
+                + example().map(folder -> "--plugin " + folder + "/target ").orElse("") + "test "
                 + String.join(" ", arguments);
     }
 
     /** What must be there to try the bug, in words. */
     public String needs() {
         if (example().isPresent()) {
-            return "an example: build it as %s/README.md says, then run ./schism --with %s/target bugs %s"
+            return "an example: build it as %s/README.md says, then run ./schism --plugin %s/target bugs %s"
                     .formatted(example().get(), example().get(), name);
         }
         if (!system().equals("etcd")) {
             return "Apache Ratis, which comes with Schism";
         }
-        Optional<String> program = argument(guilty, "--etcd-binary");
+        Optional<String> program = argument(guilty, "--binary");
         return program.map(version -> "etcd " + version)
                         .orElse(etcd.isEmpty() ? "any etcd" : "etcd " + String.join(" or ", etcd))
-                + argument(healthy, "--etcd-binary")
+                + argument(healthy, "--binary")
                         .filter(version -> !program.equals(Optional.of(version)))
                         .map(version -> ", and etcd " + version + " for the healthy twin")
                         .orElse("");

@@ -63,7 +63,7 @@ record Signature(
         return Version.parse(version).compareTo(Version.parse(fix)) < 0;
     }
 
-    /** Returns what a run tested, such as {@code raft 3.3.0 with read=linearizable}. */
+    /** Returns what a run tested, such as {@code ratis 3.3.0 with read=linearizable}. */
     String describe(RunInfo run) {
         String required = settings.entrySet().stream()
                 .map(setting -> setting.getKey() + "=" + setting.getValue())

@@ -152,8 +152,8 @@ enum Symptom {
                         .filter(fault -> fault.proven() && fault.begun() != null && fault.begun() < violation.time())
                         .filter(fault -> fault.healed() == null
                                 || fault.healed() + TimeUnit.SECONDS.toNanos(10) > violation.time())
-                        .anyMatch(fault ->
-                                Set.of("packet", "pause", "slow", "disk").contains(fault.fault())),
+                        .anyMatch(fault -> Set.of("packet", "pause", "cpu-throttle", "disk")
+                                .contains(fault.fault())),
                 "no fault delayed the responses to the old leader");
     }
 

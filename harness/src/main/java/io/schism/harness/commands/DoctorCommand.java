@@ -9,6 +9,7 @@ import io.schism.harness.environment.ssh.SshHosts;
 import io.schism.harness.run.Doctor;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.system.catalog.Systems;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.store.Json;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Option;
 @Command(name = "doctor", description = "Show what works on this machine, what does not, and how to fix it.")
 final class DoctorCommand extends Subcommand {
     @Option(
-            names = "--etcd-binary",
+            names = "--binary",
             paramLabel = "PATH",
             description = "The etcd program: a path, a name, or a version such as 3.5; etcd by default.")
     private @Nullable String program;
@@ -134,7 +135,7 @@ final class DoctorCommand extends Subcommand {
         List<String> reasons = new ArrayList<>();
         StringBuilder below = new StringBuilder("\n");
         places.forEach((place, findings) -> findings.forEach(finding -> {
-            if (!finding.name().contains(":")) {
+            if (FaultLabel.parse(finding.name()).variant().isEmpty()) {
                 below.append(place).append(": ").append(finding.words()).append('\n');
                 return;
             }

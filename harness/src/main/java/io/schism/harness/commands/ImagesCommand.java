@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         description = "Build container images for the nodes from the programs on this machine, and list them.")
 final class ImagesCommand extends Subcommand {
     @Option(
-            names = "--etcd-binary",
+            names = "--binary",
             paramLabel = "PATH",
             split = ",",
             description =

@@ -72,7 +72,7 @@ public final class Main implements Runnable {
     private Main() {}
 
     @Option(
-            names = "--with",
+            names = "--plugin",
             paramLabel = "PATH",
             description = {
                 "Your own system, for --system: a jar, a folder of classes, or a Maven project's folder target.",
@@ -81,7 +81,7 @@ public final class Main implements Runnable {
     void with(String path) {
         try {
             OwnSystems.install(path);
-            before = List.of("--with", path);
+            before = List.of("--plugin", path);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
@@ -108,7 +108,7 @@ public final class Main implements Runnable {
 
     /** The same, but only wanted commands have their options: finding options takes longer than all else before a command begins. */
     static CommandLine commandLine(Predicate<String> wanted) {
-        CommandLine line = new CommandLine(new Main());
+        CommandLine line = new Spellings(new Main());
         for (Class<?> type : COMMANDS) {
             Command command = type.getAnnotation(Command.class);
             CommandSpec known = CommandSpec.create();

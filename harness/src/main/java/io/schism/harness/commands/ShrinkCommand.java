@@ -44,7 +44,7 @@ final class ShrinkCommand extends Subcommand {
     private @Nullable String bug;
 
     @Option(
-            names = "--healthy",
+            names = "--control",
             paramLabel = "KEY=VALUE",
             description = "With --as-bug: a setting of the healthy run, which must pass; by default it has none.")
     private Map<String, String> healthy = new LinkedHashMap<>();

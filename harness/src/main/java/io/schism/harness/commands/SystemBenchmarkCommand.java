@@ -47,7 +47,7 @@ final class SystemBenchmarkCommand extends Subcommand {
             names = "--system",
             split = ",",
             paramLabel = "NAME",
-            description = "Systems to measure; raft,etcd by default.")
+            description = "Systems to measure; ratis,etcd by default.")
     private List<String> systems = Systems.all().stream()
             .filter(system -> !system.needsProgram())
             .map(SystemType::name)
@@ -57,7 +57,7 @@ final class SystemBenchmarkCommand extends Subcommand {
     private Map<String, String> settings = Map.of();
 
     @Option(
-            names = "--etcd-binary",
+            names = "--binary",
             paramLabel = "PATH",
             description = "The etcd program: a path, a name on the PATH, or a version such as 3.5; etcd by default.")
     private @Nullable String program;

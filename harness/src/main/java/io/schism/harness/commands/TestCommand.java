@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 final class TestCommand extends Subcommand {
     /** The options that a plan replaces. */
     private static final List<String> PLANNED_ALREADY =
-            List.of("--faults", "--optional-faults", "--profile", "--targets", "--keep-quorum", "--fault-interval");
+            List.of("--faults", "--optional-faults", "--intensity", "--targets", "--keep-quorum", "--fault-interval");
 
     @Option(names = "--json", description = "Print the result as one JSON object, for programs.")
     private boolean json;

@@ -56,7 +56,7 @@ final class OwnClasses extends URLClassLoader {
             Path path = Path.of(word).toAbsolutePath().normalize();
             if (!Files.exists(path)) {
                 throw new IllegalArgumentException(
-                        "--with (" + word + ") does not exist; name a jar or a folder of classes");
+                        "--plugin (" + word + ") does not exist; name a jar or a folder of classes");
             }
             if (Files.isRegularFile(path)) {
                 own.add(path);
@@ -92,7 +92,7 @@ final class OwnClasses extends URLClassLoader {
         try {
             return path.toUri().toURL();
         } catch (MalformedURLException e) {
-            throw new IllegalArgumentException("--with (" + path + ") cannot be a class path", e);
+            throw new IllegalArgumentException("--plugin (" + path + ") cannot be a class path", e);
         }
     }
 
@@ -126,7 +126,7 @@ final class OwnClasses extends URLClassLoader {
         }
         if (found.isEmpty() && !incomplete.isEmpty()) {
             throw new IllegalArgumentException(
-                    "--with has no cluster, but " + incomplete.get(0)
+                    "--plugin has no cluster, but " + incomplete.get(0)
                             + "; put the libraries it needs into a folder lib beside it, or run mvn dependency:copy-dependencies");
         }
         return found;
@@ -141,7 +141,7 @@ final class OwnClasses extends URLClassLoader {
                 return below(jar.getPath("/"));
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("--with (" + entry + ") is neither a jar nor a folder of classes", e);
+            throw new IllegalArgumentException("--plugin (" + entry + ") is neither a jar nor a folder of classes", e);
         }
     }
 

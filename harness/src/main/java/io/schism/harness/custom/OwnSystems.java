@@ -30,14 +30,14 @@ public final class OwnSystems {
             List<SystemType> systems = in(classes);
             if (provided(FaultProvider.class, classes).isEmpty() && systems.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "--with (" + path
+                        "--plugin (" + path
                                 + ") has no cluster; write a public class that extends ProcessCluster and has a constructor without arguments");
             }
             Systems.add(systems);
             FaultCatalog.findProvidersIn(classes);
         } catch (ServiceConfigurationError e) {
             throw new IllegalArgumentException(
-                    "--with (" + path + "): " + e.getMessage() + "; correct its META-INF/services", e);
+                    "--plugin (" + path + "): " + e.getMessage() + "; correct its META-INF/services", e);
         }
     }
 

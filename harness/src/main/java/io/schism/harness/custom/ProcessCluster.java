@@ -148,7 +148,7 @@ public abstract class ProcessCluster implements Cluster {
     }
 
     /**
-     * The class path for nodes in Java: that from which this class was loaded. With {@code ./schism --with} it has what was given there, and nothing of Schism; in
+     * The class path for nodes in Java: that from which this class was loaded. With {@code ./schism --plugin} it has what was given there, and nothing of Schism; in
      * a JUnit test, that of the test.
      */
     protected final String classPath() {

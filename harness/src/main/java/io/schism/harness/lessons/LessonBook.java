@@ -13,38 +13,38 @@ import java.util.stream.Collectors;
 
 /** All lessons. What they say stands in the resources of this package. */
 public final class LessonBook {
-    private static final String SERVERS = "--system raft --nodes 3 ";
+    private static final String SERVERS = "--system ratis --nodes 3 ";
 
     /**
      * The clients of the old leader go on writing to it, each at least once a second. As long as the election time-out is longer than that,
      * Ratis 3.3.0 does not depose itself.
      */
     private static final String CUT_LEADER = "--workload versioned-register --rate 100 --concurrency 4n"
-            + " --plan ledger:cut-leader --time-limit 11s --set election-timeout=2s --set read=";
+            + " --plan builtin:partition-leader --time-limit 11s --set election-timeout=2s --set read=";
 
     private static final String PAUSED_LEADER = SERVERS + "--workload register --rate 50 --concurrency 2n"
-            + " --plan ledger:pause-leader-briefly --time-limit 5s --set read=logged";
+            + " --plan builtin:pause-leader-briefly --time-limit 5s --set read=logged";
     /** One client in three sleeps while it has the lock; among more it would be one in six. */
     private static final String LOCK = SERVERS + "--faults none --concurrency 1n --time-limit 10s --workload ";
 
     /** Too short for the others to elect another leader, but longer than clients wait. */
     private static final String LOST_ANSWERS = SERVERS + "--workload append --rate 200 --concurrency 4n"
-            + " --plan ledger:cut-leader-briefly --time-limit 5s --set read=logged"
+            + " --plan builtin:partition-leader-briefly --time-limit 5s --set read=logged"
             + " --set heartbeat=900ms --set election-timeout=2s";
 
     private static final String TIMED_LOCK = SERVERS + "--faults none --concurrency 1n --time-limit 8s --workload ";
 
     /** One client: adds that are refused would take up the entries that the power failure loses. */
     private static final String POWER_FAILURE = "--workload set --concurrency 1"
-            + " --plan ledger:power-failure-while-syncing --time-limit 6s --set flush=";
+            + " --plan builtin:power-failure-while-syncing --time-limit 6s --set flush=";
 
     /** The one that is cut off misses so much that it gets a snapshot afterwards. */
-    private static final String LONG_CUT = SERVERS + "--plan ledger:cut-one-for-long --time-limit 10s"
+    private static final String LONG_CUT = SERVERS + "--plan builtin:long-partition --time-limit 10s"
             + " --set read=logged --set snapshot-threshold=20 --workload ";
 
     private static final String ANY_NODE = SERVERS + "--workload versioned-register --rate 300 --concurrency 4n ";
 
-    private static final String BACKUP = SERVERS + "--workload set --time-limit 7s --plan ledger:";
+    private static final String BACKUP = SERVERS + "--workload set --time-limit 7s --plan builtin:";
 
     private static final String BANK = SERVERS + "--faults none --time-limit 3s --workload ";
 
@@ -95,7 +95,7 @@ public final class LessonBook {
                     'b',
                     new OnServers(SERVERS + CUT_LEADER + "default", Sign.NEW_LEADER, Outcome.INVALID),
                     new OnServers(
-                            "--system raft --nodes 5 " + CUT_LEADER + "default", Sign.NEW_LEADER, Outcome.INVALID),
+                            "--system ratis --nodes 5 " + CUT_LEADER + "default", Sign.NEW_LEADER, Outcome.INVALID),
                     new OnServers(SERVERS + CUT_LEADER + "logged", Sign.NEW_LEADER, Outcome.VALID)),
             lesson(
                     4,
@@ -145,8 +145,8 @@ public final class LessonBook {
                     10,
                     40,
                     'b',
-                    lostAnswers("500ms", "repeating", Outcome.INVALID),
-                    lostAnswers("1s", "repeating", Outcome.INVALID),
+                    lostAnswers("500ms", "retrying", Outcome.INVALID),
+                    lostAnswers("1s", "retrying", Outcome.INVALID),
                     lostAnswers("500ms", "pinned", Outcome.VALID)),
             lesson(
                     11,
@@ -177,7 +177,7 @@ public final class LessonBook {
                                     "lease",
                                     'b',
                                     new OnServers(
-                                            ANY_NODE + "--plan ledger:pause-leader-briefly --time-limit 5s"
+                                            ANY_NODE + "--plan builtin:pause-leader-briefly --time-limit 5s"
                                                     + " --set election-timeout=500ms --set read=lease",
                                             Sign.NEW_LEADER,
                                             Outcome.VALID)))),
@@ -251,7 +251,7 @@ public final class LessonBook {
     }
 
     private static OnServers powerFailure(int nodes, String flush, Outcome expected) {
-        return new OnServers("--system raft --nodes " + nodes + " " + POWER_FAILURE + flush, Sign.FAULTS, expected);
+        return new OnServers("--system ratis --nodes " + nodes + " " + POWER_FAILURE + flush, Sign.FAULTS, expected);
     }
 
     private static OnServers anyNode(String read, Outcome expected) {

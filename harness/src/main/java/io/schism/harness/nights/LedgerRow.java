@@ -40,7 +40,7 @@ record LedgerRow(String name, Setup guilty, Setup healthy, Count found) {
     }
 
     private String arguments(Setup setup) {
-        List<String> all = setup.arguments(Path.of("ledger:" + name));
+        List<String> all = setup.arguments(Path.of("builtin:" + name));
         return CommandLine.of(all.subList(1, all.size())).replace("\\", "\\\\").replace("\"", "\\\"");
     }
 }

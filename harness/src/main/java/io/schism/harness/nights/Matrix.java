@@ -1,12 +1,15 @@
 package io.schism.harness.nights;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.Amounts;
 import io.schism.harness.bugs.BugLedger;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Durations;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.night.NightRun;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,14 +27,14 @@ import org.jspecify.annotations.Nullable;
  * What a night tries, as {@code nightly.yaml} says it; what the file leaves out is everything that there is. Immutable.
  *
  * <pre>{@code
- * places:
+ * targets:
  *   - system: etcd
  *     version: "3.5"
- *   - system: raft
+ *   - system: ratis
  *     set: {read: default}
  *     weight: 2
  * workloads: [store, register]
- * faults: [partition, "kill:all", power]
+ * faults: [partition, "kill@all", power]
  * limits: {p99: 2s, outage: 15s, errors: 1%}
  * accept: [ratis-linearizable-reads]
  * }</pre>
@@ -54,15 +57,15 @@ record Matrix(
 
     @JsonCreator
     static Matrix of(
-            @JsonProperty("places") @Nullable List<Entry> places,
+            @JsonProperty("targets") @JsonAlias(Aliases.CAMPAIGN_TARGETS_KEY) @Nullable List<Entry> places,
             @JsonProperty("workloads") @Nullable List<String> workloads,
             @JsonProperty("faults") @Nullable List<String> faults,
             @JsonProperty("limits") @Nullable Limits limits,
             @JsonProperty("accept") @Nullable List<String> accept) {
         Matrix matrix = new Matrix(
-                copy("places", places),
+                copy("targets", places),
                 copy("workloads", workloads),
-                copy("faults", faults),
+                copy("faults", faults).stream().map(Aliases::faults).toList(),
                 Objects.requireNonNullElse(limits, Limits.of(null, null, null)),
                 accept == null ? List.of() : List.copyOf(accept),
                 MatrixFile.NONE);
@@ -78,7 +81,7 @@ record Matrix(
      * @param system as {@code --system} takes it
      * @param environment {@code local}, {@code docker} or {@code ssh}
      * @param hosts the machines of {@code ssh}
-     * @param version as {@code --etcd-binary} takes it, or null for the default
+     * @param version as {@code --binary} takes it, or null for the default
      * @param set settings, as {@code --set} takes them
      * @param weight how many runs it gets where others get one
      */
@@ -109,12 +112,13 @@ record Matrix(
             if ("ssh".equals(environment) == (hosts == null || hosts.isEmpty())) {
                 throw new WrongValue("/environment", "environment: ssh and hosts: [a, b, c] need each other");
             }
+            String name = system == null ? missingSystem() : known(Aliases.resolve(Aliases.Kind.SYSTEM, system));
             return new Entry(
-                    system == null ? missingSystem() : known(system),
+                    name,
                     Objects.requireNonNullElse(environment, "local"),
                     hosts == null ? List.of() : List.copyOf(hosts),
                     Optional.ofNullable(version),
-                    set == null ? Map.of() : Map.copyOf(set),
+                    set == null ? Map.of() : Map.copyOf(Aliases.settings(name, set)),
                     Objects.requireNonNullElse(weight, 1));
         }
 
@@ -225,10 +229,10 @@ record Matrix(
     }
 
     private static Object known(String fault) {
-        String[] names = fault.split(":", 2);
-        return names.length == 1
-                ? FaultCatalog.standard().family(names[0])
-                : FaultCatalog.standard().variant(names[0], names[1]);
+        FaultLabel label = FaultLabel.parse(fault);
+        return label.variant().isEmpty()
+                ? FaultCatalog.standard().family(label.fault())
+                : FaultCatalog.standard().variant(label.fault(), label.variant());
     }
 
     /** A list that is left out means everything. One that is written and empty would mean the same, which nobody means. */
@@ -280,7 +284,9 @@ record Matrix(
 
     /** Returns whether {@code name}, a family or a variant, selects one of the {@code family:variant} names. */
     static boolean selectsAny(String name, List<String> variants) {
-        return variants.stream().anyMatch(variant -> variant.equals(name) || variant.startsWith(name + ":"));
+        return variants.stream()
+                .anyMatch(variant -> variant.equals(name)
+                        || FaultLabel.parse(variant).fault().equals(name));
     }
 
     /** Whether a night of the other one is a night of this one, whichever known bugs they accept. */
@@ -293,6 +299,8 @@ record Matrix(
 
     /** Whether a run may have this fault, {@code family:variant}. */
     boolean allows(String fault) {
-        return faults.isEmpty() || faults.contains(fault) || faults.contains(fault.substring(0, fault.indexOf(':')));
+        return faults.isEmpty()
+                || faults.contains(fault)
+                || faults.contains(FaultLabel.parse(fault).fault());
     }
 }

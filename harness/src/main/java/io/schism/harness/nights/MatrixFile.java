@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import io.schism.harness.nights.Matrix.WrongValue;
+import io.schism.nemesis.schedule.Aliases;
 import io.schism.results.night.NightFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -20,7 +21,7 @@ import java.util.stream.Collectors;
 /**
  * A {@code nightly.yaml} and the line of each of its parts, so that every error can say where it is. Immutable.
  *
- * @param lines by part: {@code /places/0/set/read}
+ * @param lines by part: {@code /targets/0/set/read}
  */
 record MatrixFile(Path path, String text, Map<String, Integer> lines) {
     /** What there is when no file was given. */
@@ -107,7 +108,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         }
     }
 
-    /** {@code /places/0/weight}. */
+    /** {@code /targets/0/weight}. */
     private static String part(JsonMappingException e) {
         return e.getPath().stream()
                 .map(step -> "/" + (step.getFieldName() == null ? step.getIndex() : step.getFieldName()))
@@ -117,12 +118,12 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
     private static String belongs(String part) {
         String name = part.replaceAll("(/\\d+)?$", "").replaceAll(".*/", "");
         return switch (name) {
-            case "places" -> "places are written as [{system: raft}, {system: etcd, version: \"3.5\"}]";
+            case "targets" -> "targets are written as [{system: ratis}, {system: etcd, version: \"3.5\"}]";
             case "workloads", "faults", "accept" -> name + " must be a list of names, such as [a, b]";
             case "set" -> "set must hold settings, such as {read: default}";
             case "limits" -> "limits are written as {p99: 2s, outage: 15s, errors: 1%}";
             case "weight" -> "weight must be a whole number";
-            case "" -> "the file must have keys such as places, workloads and faults";
+            case "" -> "the file must have keys such as targets, workloads and faults";
             default -> name + " must be a single word";
         };
     }
@@ -131,7 +132,10 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         Map<String, Integer> lines = new HashMap<>();
         try (JsonParser parser = YAML.createParser(text)) {
             while (parser.nextToken() != null) {
-                String part = parser.getParsingContext().pathAsPointer().toString();
+                String part = parser.getParsingContext()
+                        .pathAsPointer()
+                        .toString()
+                        .replaceFirst("^/" + Aliases.CAMPAIGN_TARGETS_KEY + "(?=/|$)", "/targets");
                 lines.putIfAbsent(part, parser.currentTokenLocation().getLineNr());
                 if (parser.currentToken() == JsonToken.VALUE_NULL) {
                     throw new MatrixFile(file, text, lines)

@@ -8,6 +8,7 @@ import io.schism.harness.environment.docker.DockerCleanup;
 import io.schism.harness.environment.docker.DockerEngine;
 import io.schism.harness.nights.RunProcess.Ended;
 import io.schism.nemesis.Polling;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.FaultWindow;
 import io.schism.results.night.EarlierNights;
 import io.schism.results.night.NightFolder;
@@ -39,13 +40,13 @@ public final class Night {
     private static final List<String> CANARY = List.of(
             "test",
             "--system",
-            "raft",
+            "ratis",
             "--nodes",
             "3",
             "--set",
             "read=stale",
             "--faults",
-            "partition:one",
+            "partition@one",
             "--fault-interval",
             "3s",
             "--time-limit",
@@ -309,7 +310,7 @@ public final class Night {
 
     /** Proves that this night can find a bug: a run that must be invalid, repeated when it was not. */
     private void canary() {
-        PlannedRun planned = new PlannedRun("canary, raft with read=stale", "register", List.of(), CANARY);
+        PlannedRun planned = new PlannedRun("canary, ratis with read=stale", "register", List.of(), CANARY);
         long tried = folder.runs().stream().filter(NightRun::canary).count();
         boolean found = folder.runs().stream().anyMatch(run -> run.canary() && run.verdict() == Verdict.INVALID);
         for (long i = tried; i < MOST_CANARIES && !found && !stopped; i++) {
@@ -377,7 +378,7 @@ public final class Night {
     private static List<String> happened(PlannedRun planned, Path directory) {
         Set<String> proven = RunStore.open(directory).readFaults().stream()
                 .filter(FaultWindow::proven)
-                .map(fault -> fault.fault() + ":" + fault.variant())
+                .map(fault -> FaultLabel.of(fault.fault(), fault.variant()))
                 .collect(Collectors.toSet());
         return planned.faults().stream().filter(proven::contains).toList();
     }

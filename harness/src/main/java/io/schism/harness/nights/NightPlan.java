@@ -1,5 +1,6 @@
 package io.schism.harness.nights;
 
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.night.EarlierNights;
 import io.schism.results.night.NightRun;
 import java.util.ArrayDeque;
@@ -69,11 +70,11 @@ final class NightPlan {
     /** {@code kill (all, one), pause (all)}. */
     private static String faults(Place place) {
         return place.faults().stream()
-                .map(fault -> fault.split(":", 2))
+                .map(FaultLabel::parse)
                 .collect(Collectors.groupingBy(
-                        names -> names[0],
+                        FaultLabel::fault,
                         TreeMap::new,
-                        Collectors.mapping(names -> names[1], Collectors.toCollection(TreeSet::new))))
+                        Collectors.mapping(FaultLabel::variant, Collectors.toCollection(TreeSet::new))))
                 .entrySet()
                 .stream()
                 .map(family -> family.getKey() + " (" + String.join(", ", family.getValue()) + ")")

@@ -10,6 +10,8 @@ import io.schism.harness.system.SystemType;
 import io.schism.harness.system.TestedSystem;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.Aliases;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.night.NightFolder;
 import io.schism.results.store.Json;
 import io.schism.results.store.JsonLines;
@@ -36,18 +38,19 @@ import java.util.stream.Stream;
  */
 record Place(String name, List<String> options, List<String> workloads, List<String> faults, int weight) {
     /** etcd serves files with flipped bits, so a run with this fault is rightly invalid and says nothing new. */
-    private static final String DAMAGE = "damage:";
+    private static final String DAMAGE = "corrupt-file:";
 
     private static final String FILE = "places.jsonl";
 
     Place {
-        options = List.copyOf(options);
+        name = Aliases.campaignTarget(name);
+        options = Aliases.commandLine(options);
         workloads = List.copyOf(workloads);
-        faults = List.copyOf(faults);
+        faults = faults.stream().map(Aliases::faults).toList();
     }
 
     /**
-     * What the matrix names, or else the systems of {@code --with}, or else all that this machine has. Those that are named may have nothing that can be run there.
+     * What the matrix names, or else the systems of {@code --plugin}, or else all that this machine has. Those that are named may have nothing that can be run there.
      *
      * @param narrator told what is left out, and why
      * @throws IllegalArgumentException when something that is named is wrong or cannot be had, in one line that says where it stands
@@ -97,7 +100,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         List<Place> places = new ArrayList<>();
         for (int i = 0; i < matrix.places().size(); i++) {
             Entry entry = matrix.places().get(i);
-            String part = "/places/" + i;
+            String part = "/targets/" + i;
             boolean probe = trusted || !entry.mayNameExecutables();
             check(entry, part, matrix.file(), probe);
             Place place;
@@ -186,7 +189,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
     private static Place unprobed(Entry entry, Matrix matrix, Consumer<String> narrator) {
         List<Finding> faults = FaultCatalog.standard().families().stream()
                 .flatMap(family -> family.variants().stream()
-                        .map(variant -> new Finding(family.name() + ":" + variant.name(), true, "")))
+                        .map(variant -> new Finding(FaultLabel.of(family.name(), variant.name()), true, "")))
                 .toList();
         String version = entry.version().filter(name -> !name.contains("/")).orElse("");
         Place place = of(entry, matrix, version, needs -> true, faults, narrator);
@@ -209,7 +212,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
             options.addAll(List.of("--hosts", String.join(",", entry.hosts())));
         }
         entry.version().ifPresent(version -> {
-            options.addAll(List.of("--etcd-binary", version));
+            options.addAll(List.of("--binary", version));
             if (version.contains("/")) {
                 name.append(' ').append(version); // two builds may have the same version
             }
@@ -261,7 +264,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
     private static List<String> available(List<Finding> findings) {
         List<String> faults = new ArrayList<>();
         for (Finding finding : findings) {
-            if (!finding.name().contains(":")) {
+            if (FaultLabel.parse(finding.name()).variant().isEmpty()) {
                 if (!finding.works()) {
                     throw new EnvironmentException(finding.words());
                 }
@@ -285,10 +288,12 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         if (!fault.works()) {
             return Optional.of(fault.words());
         }
-        String[] names = fault.name().split(":", 2);
+        FaultLabel label = FaultLabel.parse(fault.name());
         Optional<String> excluded = fault.name().startsWith(DAMAGE)
                 ? Optional.of("systems are not expected to survive it")
-                : FaultCatalog.standard().variant(names[0], names[1]).onlyOnDemand();
+                : FaultCatalog.standard()
+                        .variant(label.fault(), label.variant())
+                        .onlyOnDemand();
         return excluded.map(why -> "only ./schism test injects it (" + why + ")");
     }
 }

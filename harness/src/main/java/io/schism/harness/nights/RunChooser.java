@@ -3,6 +3,7 @@ package io.schism.harness.nights;
 import io.schism.checkers.Amounts;
 import io.schism.nemesis.run.Aim;
 import io.schism.nemesis.run.Aiming;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.night.NightRun;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +35,7 @@ final class RunChooser {
      * the first two.
      */
     private static final List<List<String>> OPENING = List.of(
-            List.of("partition:leader", "pause:leader"), List.of("kill:all", "power:all"), List.of("restart:one"));
+            List.of("partition@leader", "pause@leader"), List.of("kill@all", "power@all"), List.of("restart@one"));
 
     /** Sends nearly all that users of a store send. */
     private static final String GENERAL = "store";
@@ -133,7 +134,7 @@ final class RunChooser {
     }
 
     private static String family(String fault) {
-        return fault.substring(0, fault.indexOf(':'));
+        return FaultLabel.parse(fault).fault();
     }
 
     private static List<String> pairs(String place, String workload, List<String> faults) {

@@ -33,7 +33,7 @@ public final class RunProcess {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final Duration GRACE = Duration.ofSeconds(30);
-    private static final String WITH = "--with";
+    private static final String WITH = "--plugin";
 
     private final List<String> schism;
     private final Path folder;
@@ -82,7 +82,7 @@ public final class RunProcess {
         this.folder = folder.toAbsolutePath();
     }
 
-    /** What a user types after {@code ./schism} for a run with these arguments: {@code --with PATH} comes first, if this command had it. */
+    /** What a user types after {@code ./schism} for a run with these arguments: {@code --plugin PATH} comes first, if this command had it. */
     List<String> typed(List<String> arguments) {
         int with = schism.indexOf(WITH);
         List<String> words = new ArrayList<>(with < 0 ? List.of() : schism.subList(with, with + 2));

@@ -36,7 +36,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
             "rate",
             CONCURRENCY,
             "ops-per-key",
-            "etcd-binary",
+            "binary",
             "image",
             "call-timeout",
             "ready-timeout");

@@ -290,7 +290,7 @@ public final class Shrink {
     public String asBug(String name, Map<String, String> healthy) {
         Setup twin = smallest.withSettings(healthy);
         if (twin.settings().equals(smallest.settings())) {
-            return "No row: the run has no settings that differ from the twin's. Say with --healthy KEY=VALUE what makes it pass.";
+            return "No row: the run has no settings that differ from the twin's. Say with --control KEY=VALUE what makes it pass.";
         }
         try {
             // So many runs pass by chance in 5 % of cases if the twin fails as often.
@@ -300,7 +300,7 @@ public final class Shrink {
                 // A twin whose runs cannot be decided is not healthy either.
                 if (check.once(twin, () -> attempt(twin).verdict() != Verdict.VALID)) {
                     return "No row: with " + (healthy.isEmpty() ? "default settings" : settings(healthy))
-                            + " it does not pass. Say with --healthy KEY=VALUE what makes it pass.";
+                            + " it does not pass. Say with --control KEY=VALUE what makes it pass.";
                 }
             }
         } catch (TimeUpException e) {

@@ -15,6 +15,7 @@ import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.DirectoryTree;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.Controls;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.target.Node;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -101,7 +102,7 @@ public final class Doctor {
                 Stream<Finding> faults = FaultCatalog.standard().families().stream()
                         .flatMap(family -> family.variants().stream()
                                 .map(variant -> finding(
-                                        family.name() + ":" + variant.name(),
+                                        FaultLabel.of(family.name(), variant.name()),
                                         variant.refusal(controls),
                                         variant.summary())));
                 return Stream.concat(means, faults).toList();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param optionalFaults whether one of these families may never happen without leaving the run unknown
  * @param targets whom faults may hit; empty leaves it to the profile
  * @param faultInterval mean time between the beginnings of two faults; empty leaves it to the profile
- * @param plan a {@code faults.jsonl}, or {@code ledger:NAME}, to be carried out in place of a plan drawn from the seed
+ * @param plan a {@code faults.jsonl}, or {@code builtin:NAME}, to be carried out in place of a plan drawn from the seed
  * @param rate operations a second, all processes together; 0 for as fast as it goes
  * @param operationsPerKey 0 leaves it to the rate
  * @param program the program to test, for systems that take one; empty leaves it to the system
@@ -165,7 +165,7 @@ public record RunConfiguration(
         boolean drawn = plan.isEmpty();
         map.put("faults", drawn ? faults : null);
         map.put("optional-faults", drawn ? optionalFaults : null);
-        map.put("profile", drawn ? profile.word() : null);
+        map.put("intensity", drawn ? profile.word() : null);
         map.put("targets", drawn ? targets.stream().map(Target::word).sorted().toList() : null);
         map.put(
                 "fault-interval",
@@ -178,7 +178,7 @@ public record RunConfiguration(
         map.put("ops-per-key", operationsPerKey);
         map.put("seed", seed);
         map.put("set", settings);
-        map.put("etcd-binary", program.orElse(null));
+        map.put("binary", program.orElse(null));
         map.put("image", image.orElse(null));
         map.put("call-timeout", Durations.written(callTimeout));
         map.put("ready-timeout", Durations.written(readyTimeout));

@@ -53,7 +53,7 @@ final class RunFacts {
             RunConfiguration configuration, Workload workload, boolean versionsChange, Consumer<String> narrator) {
         refuseIgnoredOptions(configuration);
         configuration.program().flatMap(configuration.system()::refusal).ifPresent(why -> {
-            throw new IllegalArgumentException("--etcd-binary: " + why);
+            throw new IllegalArgumentException("--binary: " + why);
         });
         TestedSystem system = configuration.system().create(configuration.systemOptions(versionsChange, narrator));
         String lacking = workload.needs().stream()

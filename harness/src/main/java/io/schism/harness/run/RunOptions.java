@@ -5,6 +5,7 @@ import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.run.Aiming;
+import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Target;
@@ -66,7 +67,7 @@ public final class RunOptions {
             paramLabel = "LIST",
             completionCandidates = FaultNames.class,
             description =
-                    "none, aimed, all, all,-damage, or some of these, each with :variant and @target; partition,kill,pause by"
+                    "none, targeted, all, all,-corrupt-file, or some of these, each with :variant and @target; partition,kill,pause by"
                             + " default, aimed for the workload store, and none for maelstrom: ${COMPLETION-CANDIDATES}."
                             + " See docs/reference/faults.md.")
     private @Nullable String faults;
@@ -79,7 +80,7 @@ public final class RunOptions {
     private boolean optionalFaults;
 
     @Option(
-            names = "--profile",
+            names = "--intensity",
             paramLabel = "NAME",
             completionCandidates = ProfileNames.class,
             description = "How many and how severe faults; ${DEFAULT-VALUE} by default: ${COMPLETION-CANDIDATES}.")
@@ -106,7 +107,7 @@ public final class RunOptions {
             names = "--plan",
             paramLabel = "FILE",
             description = "Inject exactly these faults: the faults.jsonl of an earlier run, a file of your own (see"
-                    + " docs/reference/faults.md), or ledger:NAME, a plan that bugs --list NAME shows.")
+                    + " docs/reference/faults.md), or builtin:NAME, a plan that bugs --list NAME shows.")
     private @Nullable Path plan;
 
     @Option(
@@ -151,7 +152,7 @@ public final class RunOptions {
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
-            names = {"--etcd-binary", "--node"},
+            names = "--binary",
             paramLabel = "PATH",
             description =
                     "The program of the nodes. For maelstrom your own; for etcd a path, a name, or a version such as"
@@ -254,7 +255,7 @@ public final class RunOptions {
                 !profile.equals(Profile.NIGHTLY.word()) || !targets.isEmpty() || faultInterval != null || keepQuorum;
         if (Aiming.WORD.equals(faults) && drawn) {
             throw new IllegalArgumentException(
-                    "--faults aimed chooses targets and times itself; leave --profile, --targets,"
+                    "--faults targeted chooses targets and times itself; leave --intensity, --targets,"
                             + " --fault-interval and --keep-quorum out");
         }
         return plan == null && (faults == null ? doing.usuallyAimed() && !drawn : faults.equals(Aiming.WORD));
@@ -312,7 +313,7 @@ public final class RunOptions {
     }
 
     public RunOptions faults(String list) {
-        this.faults = list;
+        this.faults = Aliases.faults(list);
         return this;
     }
 

@@ -29,14 +29,14 @@ import java.util.TreeMap;
 /**
  * What a cluster has to live with.
  *
- * @param system {@code etcd}, {@code raft}, or one of the user's own
+ * @param system {@code etcd}, {@code ratis}, or one of the user's own
  * @param nodes how many nodes
  * @param roundTrip between two nodes
  * @param jitter how much longer a round trip takes on average
  * @param loss share of packets lost between two nodes
  * @param diskDelay how much longer a write takes until it is on the disk
  * @param settings more settings of the system, as {@code --set} takes them
- * @param program the etcd to measure, as {@code --etcd-binary} takes it; empty for the one on the PATH
+ * @param program the etcd to measure, as {@code --binary} takes it; empty for the one on the PATH
  * @param machines where the nodes run, if not on this machine; round trip and jitter are measured then, and nothing is imposed
  */
 public record Conditions(
@@ -66,9 +66,9 @@ public record Conditions(
     private static final Duration LOOPBACK = Duration.ofNanos(150_000);
 
     public Conditions {
-        if (!system.equals("etcd") && !system.equals("raft") && !own(system)) {
+        if (!system.equals("etcd") && !system.equals("ratis") && !own(system)) {
             throw new IllegalArgumentException(
-                    "--system (" + system + ") must be etcd or raft, or one that --with brings");
+                    "--system (" + system + ") must be etcd or ratis, or one that --plugin brings");
         }
         if (nodes < 3 || nodes > 9) {
             throw new IllegalArgumentException("--nodes (" + nodes + ") must be 3 to 9");
@@ -77,7 +77,7 @@ public record Conditions(
             throw new IllegalArgumentException("--loss must be at least 0 % and below 50 %");
         }
         if (program.isPresent() && !system.equals("etcd")) {
-            throw new IllegalArgumentException("--etcd-binary needs --system etcd");
+            throw new IllegalArgumentException("--binary needs --system etcd");
         }
         settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // in order, so that equal plans read the same
         for (String searched : List.of("heartbeat", "election-timeout", "pre-vote")) {
@@ -174,7 +174,7 @@ public record Conditions(
      */
     public TestedSystem create(Map<String, String> timeouts) {
         Map<String, String> all = new HashMap<>(timeouts);
-        if (system.equals("raft")) {
+        if (system.equals("ratis")) {
             // Linearizable reads of Ratis 3.3.0 can be old whatever the time-outs are, and would be held against them.
             all.put("read", "logged");
             // Lost leaders come back and step down. By default they are then barred for ten seconds, and cannot follow
@@ -217,7 +217,7 @@ public record Conditions(
 
     /** How its leaders are lost if nobody says otherwise. A node of Apache Ratis is a JVM, which takes longer to start again than all else. */
     public Way usualWay() {
-        return system.equals("raft") ? Way.PAUSE : Way.KILL;
+        return system.equals("ratis") ? Way.PAUSE : Way.KILL;
     }
 
     /** Whether packets are only lost in the simulation. */

@@ -26,7 +26,7 @@ public record Grid(List<Forecast> settings) {
      */
     static List<Timeouts> candidates(Conditions conditions, Duration pause) {
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
-        boolean ratis = conditions.system().equals("raft");
+        boolean ratis = conditions.system().equals("ratis");
         // In Ratis a follower waits at least two heartbeats, so long heartbeats are what rides out a pause.
         Duration patient = pause.multipliedBy(ratis ? 4 : 3);
         Duration most = max(Duration.ofMillis(600), max(roundTrip.multipliedBy(10), patient));

@@ -89,7 +89,7 @@ final class RealCluster implements AutoCloseable {
         quiet = Duration.ofMillis(200).plus(timeouts.heartbeat()).plus(roundTrip.multipliedBy(2));
         // A follower of etcd waits anew after each heartbeat. One of Ratis only looks after each wait whether there was
         // any.
-        cycle = conditions.system().equals("raft") ? timeouts.election() : timeouts.heartbeat();
+        cycle = conditions.system().equals("ratis") ? timeouts.election() : timeouts.heartbeat();
         deadline = ANSWER.plus(roundTrip.multipliedBy(4));
         own = conditions.own();
         system = conditions.create(timeouts);

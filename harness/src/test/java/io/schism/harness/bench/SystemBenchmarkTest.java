@@ -18,7 +18,7 @@ class SystemBenchmarkTest {
     @Test
     void measuresARealClusterWithAndWithoutTheHarness() throws Exception {
         try (SystemBenchmark benchmark =
-                SystemBenchmark.start(Systems.named("raft").create(), 3, directory)) {
+                SystemBenchmark.start(Systems.named("ratis").create(), 3, directory)) {
             SystemBenchmark.Row row = benchmark.measure(6, 3, Duration.ofMillis(150), Duration.ofMillis(300));
             SystemBenchmark.Sample puts = benchmark.puts(4, Duration.ofMillis(100), Duration.ofMillis(200));
 

@@ -61,11 +61,11 @@ class RecognitionTest {
 
     @ParameterizedTest
     @CsvSource({
-        "raft, 3.3.0,  linearizable, partition, ratis-linearizable-reads",
-        "raft, 3.3.0,  default,      partition, ratis-default-reads",
-        "raft, 3.3.0,  logged,       partition, none",
-        "raft, 3.4.0,  linearizable, partition, resembles ratis-linearizable-reads",
-        "raft, 3.4.0,  default,      partition, resembles ratis-default-reads",
+        "ratis, 3.3.0,  linearizable, partition, ratis-linearizable-reads",
+        "ratis, 3.3.0,  default,      partition, ratis-default-reads",
+        "ratis, 3.3.0,  logged,       partition, none",
+        "ratis, 3.4.0,  linearizable, partition, resembles ratis-linearizable-reads",
+        "ratis, 3.4.0,  default,      partition, resembles ratis-default-reads",
         "etcd, 3.5.16, linearizable, packet,    etcd-stale-linearizable-reads",
         "etcd, 3.5.16, linearizable, partition, resembles etcd-stale-linearizable-reads",
         "etcd, 3.4.42, linearizable, packet,    resembles etcd-stale-linearizable-reads",
@@ -85,7 +85,7 @@ class RecognitionTest {
     void doesNotLabelAStaleReadOfTheNewLeader() {
         staleRead("a", 0);
 
-        assertThat(outcome("raft", RATIS)).isEqualTo("none");
+        assertThat(outcome("ratis", RATIS)).isEqualTo("none");
     }
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ class RecognitionTest {
     void doesNotConfirmWhenALaterViolationHasAnotherCause(String key) {
         staleRead("a", 2);
         staleRead("b", 2);
-        assertThat(outcome("raft", RATIS)).isEqualTo("ratis-linearizable-reads");
+        assertThat(outcome("ratis", RATIS)).isEqualTo("ratis-linearizable-reads");
 
         call(key, 0, 30, "write", 7L, 7L);
         call(key, 0, 31, "write", 8L, 8L);
@@ -101,7 +101,7 @@ class RecognitionTest {
         call(key, 0, 33, "read", null, 8L);
         call(key, 0, 34, "read", null, 7L);
 
-        assertThat(outcome("raft", RATIS)).isIn("resembles ratis-linearizable-reads", "none");
+        assertThat(outcome("ratis", RATIS)).isIn("resembles ratis-linearizable-reads", "none");
     }
 
     @Test
@@ -192,7 +192,7 @@ class RecognitionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"etcd, unsafe-no-fsync, on, etcd-unsafe-no-fsync", "raft, flush, unsafe, ratis-unsafe-flush"})
+    @CsvSource({"etcd, unsafe-no-fsync, on, etcd-unsafe-no-fsync", "ratis, flush, unsafe, ratis-unsafe-flush"})
     void confirmsLostWritesOnlyIfThePowerFailureLostThemAll(String system, String setting, String value, String bug) {
         checker = new SetFull(true);
         fault("power", "");

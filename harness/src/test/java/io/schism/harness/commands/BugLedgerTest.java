@@ -57,9 +57,9 @@ class BugLedgerTest {
 
     @Test
     void refusesAPlanThatIsNotInTheLedger() {
-        assertThatThrownBy(() -> BugPlans.lines("ledger:of-nobody"))
+        assertThatThrownBy(() -> BugPlans.lines("builtin:of-nobody"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("ledger:of-nobody");
+                .hasMessageContaining("builtin:of-nobody");
         assertThat(BugPlans.lines("faults.jsonl")).isEmpty();
     }
 

@@ -21,7 +21,7 @@ class MachinesRunTest {
     void convictsStaleReadsAndPassesTheHealthyTwin() throws Exception {
         Needs.etcd();
         String run =
-                "test --system etcd --faults partition:one,clock:bump --fault-interval 2s --time-limit 10s --seed 1";
+                "test --system etcd --faults partition@one,clock:bump --fault-interval 2s --time-limit 10s --seed 1";
         try (TestMachines machines = new TestMachines(folder, 3)) {
             String before = machines.traces("m1");
 

@@ -76,18 +76,18 @@ class MainTest {
         String help = CommandRun.of("test", "--help").out().replaceAll("\\s+", " ");
 
         assertThat(help)
-                .contains("register, store,", "service-discovery", "minority", "ledger:NAME")
+                .contains("register, store,", "service-discovery", "minority", "builtin:NAME")
                 .contains(
-                        "for raft read, heartbeat,",
+                        "for ratis read, heartbeat,",
                         "for etcd read,",
-                        "calm (a fault every 10 s), nightly (a fault every 5 s), storm (a fault every 2 s)");
+                        "low (a fault every 10 s), medium (a fault every 5 s), high (a fault every 2 s)");
         assertThat(CommandRun.of("bench", "--help").out()).contains("how much of it the harness costs.");
         assertThat(CommandRun.of("bench", "systems", "--help").out()).contains("95 %");
     }
 
     @Test
     void exitsWith70BeforeTheFirstTableWhenEtcdIsMissing() {
-        CommandRun run = CommandRun.of("bench", "systems", "--system", "raft,etcd", "--etcd-binary", "/nowhere/etcd");
+        CommandRun run = CommandRun.of("bench", "systems", "--system", "ratis,etcd", "--binary", "/nowhere/etcd");
 
         assertThat(run.exit()).isEqualTo(70);
         assertThat(run.out()).isEmpty();

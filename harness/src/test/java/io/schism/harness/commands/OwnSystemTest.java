@@ -58,7 +58,7 @@ class OwnSystemTest {
     @Test
     void theMendedStorePassesWhileItsNodesAreCutOff() throws Exception {
         String verdict = verdict(
-                Map.of("MENDED", "true"), "--faults", "partition:one", "--fault-interval", "4s", "--time-limit", "12s");
+                Map.of("MENDED", "true"), "--faults", "partition@one", "--fault-interval", "4s", "--time-limit", "12s");
 
         assertThat(verdict).startsWith("{\n  \"verdict\" : \"valid\"");
     }
@@ -67,13 +67,13 @@ class OwnSystemTest {
     void aFaultOfOnesOwnIsInjectedAndProved() throws IOException {
         String said = OwnJvm.output(
                 Map.of("MENDED", "true"),
-                "--with",
+                "--plugin",
                 classes + File.pathSeparator + FAULT,
                 "test",
                 "--system",
                 "my-store",
                 "--faults",
-                "stutter:one",
+                "stutter@one",
                 "--time-limit",
                 "5s",
                 "--runs",
@@ -85,7 +85,7 @@ class OwnSystemTest {
     @Test
     void aNightTestsThatSystemAndNoOther() throws IOException {
         assertThat(OwnJvm.output(
-                        Map.of(), "--with", classes.toString(), "nightly", "--list", "--runs", runs.toString()))
+                        Map.of(), "--plugin", classes.toString(), "nightly", "--list", "--runs", runs.toString()))
                 .contains("my-store, local", "register")
                 .doesNotContain("etcd 3", "unique-ids");
     }
@@ -94,7 +94,7 @@ class OwnSystemTest {
     void refusesASettingThatTheSystemDoesNotHave() throws IOException {
         assertThat(OwnJvm.output(
                         Map.of(),
-                        "--with",
+                        "--plugin",
                         classes.toString(),
                         "test",
                         "--system",
@@ -111,7 +111,7 @@ class OwnSystemTest {
     void tuneRefusesASettingThatTheSystemDoesNotHave() throws IOException {
         assertThat(OwnJvm.output(
                         Map.of(),
-                        "--with",
+                        "--plugin",
                         classes.toString(),
                         "tune",
                         "--system",
@@ -130,7 +130,7 @@ class OwnSystemTest {
                 environment,
                 Stream.concat(
                                 Stream.of(
-                                        "--with",
+                                        "--plugin",
                                         classes.toString(),
                                         "test",
                                         "--system",

@@ -57,7 +57,7 @@ final class SickDiskRunTest {
 
     @Tag("soak")
     @ParameterizedTest
-    @CsvSource({"local, raft", "docker, etcd"})
+    @CsvSource({"local, ratis", "docker, etcd"})
     void leavesNothingElsewhereWhenItIsStopped(String environment, String system) throws Exception {
         leavesNothing(environment, system);
     }

@@ -28,7 +28,7 @@ class TestCommandTest {
             delimiter = '|',
             value = {
                 "--workload regster | register",
-                "--system zookeeper | raft, etcd",
+                "--system zookeeper | ratis, etcd",
                 "--env cloud | local, docker or ssh",
                 "--env ssh | --env ssh needs machines; name them: --hosts a,b,c",
                 "--hosts a,b | --hosts is for --env ssh",
@@ -48,17 +48,17 @@ class TestCommandTest {
                 "--set read | KEY=VALUE",
                 "--system etcd --set tls=on | --set tls=on is not allowed; it takes one of none, mutual",
                 "--plan nowhere.jsonl | nowhere.jsonl",
-                "--profile wild | calm, nightly, storm",
+                "--intensity wild | low, medium, high",
                 "--targets king | leader",
                 "--seed soon | --seed",
                 "--env docker --keep-data | --keep-data has no effect with --env docker",
                 "--image etcd:3.5 | --image has no effect with --env local",
-                "--plan ledger:power-failure --faults kill | --faults has no effect with --plan",
-                "--plan ledger:power-failure --optional-faults | --optional-faults has no effect with --plan",
-                "--plan ledger:power-failure --profile storm | --profile has no effect with --plan",
-                "--plan ledger:power-failure --targets leader | --targets has no effect with --plan",
-                "--plan ledger:power-failure --keep-quorum | --keep-quorum has no effect with --plan",
-                "--fault-interval 2s --plan ledger:power-failure | --fault-interval has no effect with --plan",
+                "--plan builtin:power-failure --faults kill | --faults has no effect with --plan",
+                "--plan builtin:power-failure --optional-faults | --optional-faults has no effect with --plan",
+                "--plan builtin:power-failure --intensity high | --intensity has no effect with --plan",
+                "--plan builtin:power-failure --targets leader | --targets has no effect with --plan",
+                "--plan builtin:power-failure --keep-quorum | --keep-quorum has no effect with --plan",
+                "--fault-interval 2s --plan builtin:power-failure | --fault-interval has no effect with --plan",
                 "--nodes 1 --plan nowhere.jsonl | nowhere.jsonl"
             })
     void answersWrongUsageInOneLineWithTheMend(String arguments, String mend) throws IOException {
@@ -117,7 +117,7 @@ class TestCommandTest {
 
     @Test
     void answersAMissingProgramWith70() throws IOException {
-        CommandRun run = run("--system", "etcd", "--etcd-binary", "/nowhere/etcd");
+        CommandRun run = run("--system", "etcd", "--binary", "/nowhere/etcd");
 
         assertThat(run.exit()).as(run.err()).isEqualTo(70);
         assertThat(run.err()).contains("/nowhere/etcd");

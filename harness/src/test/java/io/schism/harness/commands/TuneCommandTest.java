@@ -96,7 +96,7 @@ class TuneCommandTest {
                 Detected pause in JVM or host machine approximately 95.100s without any GCs.
                 """);
 
-        CommandRun run = CommandRun.of("tune", "--system", "raft", "--from-logs", log.toString());
+        CommandRun run = CommandRun.of("tune", "--system", "ratis", "--from-logs", log.toString());
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
         assertThat(run.out())
@@ -107,7 +107,7 @@ class TuneCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "--system raft --etcd-binary 3.5 | --etcd-binary needs --system etcd",
+                "--system ratis --binary 3.5 | --binary needs --system etcd",
                 "--check heartbeat=1.5ms,election-timeout=1s | heartbeat must be whole milliseconds",
                 "--env ssh | --env ssh needs machines",
                 "--env ssh --hosts a,b,c --rtt 5ms | --rtt has no effect with --env ssh",
@@ -124,7 +124,7 @@ class TuneCommandTest {
 
     @Test
     void refusesSessionsWhereThereAreNone() {
-        CommandRun run = CommandRun.of("tune", "--check", "session-timeout=2s", "--system", "raft");
+        CommandRun run = CommandRun.of("tune", "--check", "session-timeout=2s", "--system", "ratis");
 
         assertThat(run.exit()).isEqualTo(ExitCode.USAGE.number());
         assertThat(run.err()).contains("session-timeout needs --system etcd");

@@ -18,7 +18,7 @@ class IgnoredOptionsTest {
         "'--env ssh --hosts a,b,c', would ignore --env ssh",
         "--nodes 7, starts its 3 nodes itself and would ignore --nodes 7",
         "--keep-data, would ignore --keep-data",
-        "--node ./other, would ignore ./other"
+        "--binary ./other, would ignore ./other"
     })
     void refusesWhatAClusterWouldIgnore(String arguments, String message) {
         assertThatIllegalArgumentException()

@@ -100,7 +100,7 @@ class InspectionTest {
     private LessonResult inspect(Sign sign, CheckResult result, boolean proven, RoleChange... roles) {
         RunInfo info = new RunInfo(
                 "versioned-register",
-                "raft",
+                "ratis",
                 "local",
                 List.of("n1", "n2", "n3"),
                 3,

@@ -24,12 +24,12 @@ class MatrixTest {
     @Test
     void readsWhatTheFileSaysAndTakesAllElse() throws IOException {
         Matrix matrix = read("""
-                places:
+                targets:
                   - system: etcd
                     version: "3.5"
                     set: {read: serializable}
                     weight: 2
-                faults: [partition, "kill:all"]
+                faults: [partition, "kill@all"]
                 limits: {p99: 2s, errors: 0.5%}
                 """);
 
@@ -37,7 +37,7 @@ class MatrixTest {
                 .containsExactly(
                         new Entry("etcd", "local", List.of(), Optional.of("3.5"), Map.of("read", "serializable"), 2));
         assertThat(matrix.allows("partition:halves")).isTrue();
-        assertThat(matrix.allows("kill:one")).isFalse();
+        assertThat(matrix.allows("kill@one")).isFalse();
         assertThat(matrix.workloads()).isEmpty();
         assertThat(matrix.limits().p99()).contains(Duration.ofSeconds(2));
         assertThat(matrix.limits().exceeded(Map.of(NightRun.ERRORS, 0.005))).isEmpty();
@@ -47,21 +47,21 @@ class MatrixTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            places:\\n  - system: raft\\n    sett: {a: b} | 3: 'sett' is not known; there may be environment, hosts, set, system, version, weight
+            targets:\\n  - system: ratis\\n    sett: {a: b} | 3: 'sett' is not known; there may be environment, hosts, set, system, version, weight
             faults: [kil]                              | 1: fault (kil) is not known
             faults:\\n  - kill\\n  - pause\\n  - kil    | 4: fault (kil) is not known
-            places:\\n  - version: 3                   | 2: a place has no system
-            places:\\n  - system: ectd\\nfaults: [kill] | 2: system (ectd) is not known
+            targets:\\n  - version: 3                   | 2: a place has no system
+            targets:\\n  - system: ectd\\nfaults: [kill] | 2: system (ectd) is not known
             workloads:\\n  - storr\\nfaults: [kill]    | 2: workload (storr) is not known
-            places: [{system: raft, environment: x}]   | 1: environment (x) must be local, docker or ssh
-            places: [{system: raft, environment: ssh}] | 1: environment: ssh and hosts: [a, b, c] need each other
-            places:\\n  - system: raft\\n    weight: 0  | 3: weight (0) must be at least 1
-            places:\\n  - system: raft\\n    weight: two | 3: weight must be a whole number
-            places: [raft]                             | 1: places are written as
+            targets: [{system: ratis, environment: x}]   | 1: environment (x) must be local, docker or ssh
+            targets: [{system: ratis, environment: ssh}] | 1: environment: ssh and hosts: [a, b, c] need each other
+            targets:\\n  - system: ratis\\n    weight: 0  | 3: weight (0) must be at least 1
+            targets:\\n  - system: ratis\\n    weight: two | 3: weight must be a whole number
+            targets: [ratis]                             | 1: targets are written as
             workloads: register                        | 1: workloads must be a list of names
             workloads:\\nfaults: [kill]                | 1: workloads has no value; leave it out
             faults: []                                 | 1: faults is empty; leave it out to test everything
-            places:\\n  - system: raft\\n    set:\\n      read: | 4: read has no value
+            targets:\\n  - system: ratis\\n    set:\\n      read: | 4: read has no value
             limits: {p99: fast}                        | 1: limit p99 (fast) is not a duration
             limits:\\n  p99: 1s\\n  errors: few         | 3: limit errors (few) is not a percentage
             accept:\\n  - no-such-bug                  | 2: there is no bug no-such-bug
@@ -77,10 +77,10 @@ class MatrixTest {
     /** These can only be told when the place is looked at. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            places:\\n  - system: raft\\n    version: "9.9" | 3: there is no raft 9.9; the only version is 3.3.0
-            places:\\n  - system: raft\\n    set:\\n      read: default\\n      raed: logged | 5: --set raed is not a setting
-            places:\\n  - system: raft\\n    set:\\n      read: fast | 4: --set read=fast is not allowed
-            places:\\n  - system: raft\\n  - system: raft | 3: there are two places raft 3.3.0, local
+            targets:\\n  - system: ratis\\n    version: "9.9" | 3: there is no ratis 9.9; the only version is 3.3.0
+            targets:\\n  - system: ratis\\n    set:\\n      read: default\\n      raed: logged | 5: --set raed is not a setting
+            targets:\\n  - system: ratis\\n    set:\\n      read: fast | 4: --set read=fast is not allowed
+            targets:\\n  - system: ratis\\n  - system: ratis | 3: there are two places ratis 3.3.0, local
             """)
     void saysWhichPlaceIsWrong(String text, String words) throws IOException {
         Matrix matrix = read(text.replace("\\n", "\n"));
@@ -92,9 +92,9 @@ class MatrixTest {
 
     @Test
     void takesTheVersionThatThereIs() throws IOException {
-        Matrix matrix = read("places: [{system: raft, version: 3.3.0}]\nfaults: [kill]\n");
+        Matrix matrix = read("targets: [{system: ratis, version: 3.3.0}]\nfaults: [kill]\n");
 
-        assertThat(Place.of(matrix, line -> {})).extracting(Place::name).containsExactly("raft 3.3.0, local");
+        assertThat(Place.of(matrix, line -> {})).extracting(Place::name).containsExactly("ratis 3.3.0, local");
     }
 
     private Matrix read(String text) throws IOException {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MergedNightTest {
     private static final Instant EVENING = Instant.parse("2026-12-17T20:00:00Z");
     private static final Place RAFT =
-            new Place("raft, local", List.of(), List.of("register", "set"), List.of("kill:one", "pause:one"), 1);
+            new Place("ratis, local", List.of(), List.of("register", "set"), List.of("kill@one", "pause@one"), 1);
 
     @TempDir
     Path folder;
@@ -139,7 +139,7 @@ class MergedNightTest {
                 number,
                 number == 0 ? "canary" : RAFT.name(),
                 "register",
-                List.of("kill:one"),
+                List.of("kill@one"),
                 List.of("test", "--seed", Integer.toString(number)),
                 EVENING.plusSeconds(++made),
                 30_000,
@@ -148,7 +148,7 @@ class MergedNightTest {
                 "",
                 directory,
                 Map.of(),
-                List.of("kill:one"),
+                List.of("kill@one"),
                 NightRun.Explanation.NONE);
     }
 }

@@ -62,7 +62,7 @@ class NightTest {
 
     @BeforeEach
     void onlyRaft() throws IOException {
-        matrix = Files.writeString(runs.resolve("nightly.yaml"), "places: [{system: raft}]\nfaults: [kill, pause]\n");
+        matrix = Files.writeString(runs.resolve("nightly.yaml"), "targets: [{system: ratis}]\nfaults: [kill, pause]\n");
     }
 
     @Test
@@ -127,7 +127,7 @@ class NightTest {
     void anotherFileIsAnotherNight() throws IOException {
         wholeNight(RUN.formatted("valid", "invalid"), BUDGET);
         List<NightRun> before = folder().runs();
-        Files.writeString(matrix, "places: [{system: raft}]\nworkloads: [set]\nfaults: [kill]\n");
+        Files.writeString(matrix, "targets: [{system: ratis}]\nworkloads: [set]\nfaults: [kill]\n");
 
         NightReport report = wholeNight(RUN.formatted("valid", "invalid"), BUDGET);
 
@@ -141,20 +141,20 @@ class NightTest {
     @Test
     void whatTheFileNamesAndNoRunTestedIsMissing() throws IOException {
         Files.writeString(
-                matrix, "places: [{system: raft}, {system: raft, set: {read: logged}}]\nworkloads: [lease, set]\n");
+                matrix, "targets: [{system: ratis}, {system: ratis, set: {read: logged}}]\nworkloads: [lease, set]\n");
         Matrix asked = MatrixFile.read(matrix);
         List<Place> places = Place.of(asked, lines::add);
 
         assertThat(asked.untested(places, List.of()))
                 .startsWith(
-                        "not tested, although the file names them: raft 3.3.0, local; raft 3.3.0 read=logged, local;"
+                        "not tested, although the file names them: ratis 3.3.0, local; ratis 3.3.0 read=logged, local;"
                                 + " lease; set");
     }
 
     @Test
     void theListShowsThePlanAndRunsNothing() throws IOException {
         assertThat(Night.preview(folder(), BUDGET, Optional.of(matrix), lines::add))
-                .contains("raft 3.3.0, local, by --system raft --env local")
+                .contains("ratis 3.3.0, local, by --system ratis --env local")
                 .anyMatch(line -> line.startsWith("  faults     kill (all"));
         assertThat(folder().path()).doesNotExist();
     }
@@ -166,33 +166,33 @@ class NightTest {
                 Files.writeString(runs.resolve("etcd"), "#!/bin/sh\ntouch " + marker + "\necho etcd Version: 3.5.1\n");
         assertThat(program.toFile().setExecutable(true)).isTrue();
         Files.writeString(matrix, """
-                places:
+                targets:
                   - {system: etcd, version: %s}
                   - {system: etcd, set: {upgrade-to: %s}}
-                  - {system: raft, environment: ssh, hosts: [a.invalid]}
+                  - {system: ratis, environment: ssh, hosts: [a.invalid]}
                 faults: [kill]
                 """.formatted(program, program));
 
         assertThat(Night.preview(folder(), BUDGET, Optional.of(matrix), lines::add))
                 .anyMatch(line -> line.startsWith("etcd " + program + ", local, by "))
-                .anyMatch(line -> line.startsWith("raft, ssh, by "));
+                .anyMatch(line -> line.startsWith("ratis, ssh, by "));
         assertThat(lines).filteredOn(line -> line.contains("was not probed")).hasSize(3);
         assertThat(marker).doesNotExist();
 
-        Files.writeString(matrix, "places: [{system: etcd, version: " + program + "}]\n");
+        Files.writeString(matrix, "targets: [{system: etcd, version: " + program + "}]\n");
         var unused = Place.of(MatrixFile.read(matrix), line -> {});
         assertThat(marker).as("a real night probes the program").exists();
     }
 
     @Test
     void aNightIsUnknownWhenANamedFaultIsUnavailable() throws IOException {
-        Files.writeString(matrix, "places: [{system: raft}]\nfaults: [kill, \"packet:loss\"]\n");
+        Files.writeString(matrix, "targets: [{system: ratis}]\nfaults: [kill, \"packet:loss\"]\n");
 
         NightReport report = wholeNight(RUN.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report.reason()).contains("the file names it: packet:loss (not available in any place");
-        assertThat(lines).anyMatch(line -> line.startsWith("left out packet:loss on raft 3.3.0, local: "));
+        assertThat(lines).anyMatch(line -> line.startsWith("left out packet:loss on ratis 3.3.0, local: "));
     }
 
     @Test
@@ -285,7 +285,7 @@ class NightTest {
 
     @Test
     void leavesOutAPlaceWhereNothingThatWasAskedForWorks() throws IOException {
-        Files.writeString(matrix, "places: [{system: raft}]\nworkloads: [lease]\n");
+        Files.writeString(matrix, "targets: [{system: ratis}]\nworkloads: [lease]\n");
 
         assertThatThrownBy(() -> night(RUN.formatted("valid", "invalid"), 3, 1, 1))
                 .hasMessageContaining("nothing can be tested");

@@ -51,7 +51,7 @@ class RunChooserTest {
 
     @Test
     void beginsEachPlaceWithWhatConvictsMost() {
-        List<String> faults = List.of("pause:leader", "pause:one", "kill:one", "kill:all");
+        List<String> faults = List.of("pause@leader", "pause@one", "kill@one", "kill@all");
         RunChooser dealer = new RunChooser(
                 List.of(
                         new Place("a", List.of(), WORKLOADS, faults, 1),
@@ -60,8 +60,8 @@ class RunChooserTest {
         List<PlannedRun> trials =
                 IntStream.range(0, 4).mapToObj(i -> dealer.next()).toList();
 
-        assertThat(trials.get(0).workload() + trials.get(0).faults()).isEqualTo("store[pause:leader]");
-        assertThat(trials.get(2).workload() + trials.get(2).faults()).isEqualTo("store[kill:all]");
+        assertThat(trials.get(0).workload() + trials.get(0).faults()).isEqualTo("store[pause@leader]");
+        assertThat(trials.get(2).workload() + trials.get(2).faults()).isEqualTo("store[kill@all]");
         assertThat(trials.get(1).workload()).isEqualTo("bank");
     }
 
@@ -72,18 +72,18 @@ class RunChooserTest {
                         "a",
                         List.of(),
                         List.of("bank", "register", "append"),
-                        List.of("pause:leader", "kill:all", "restart:one"),
+                        List.of("pause@leader", "kill@all", "restart@one"),
                         1)),
                 7);
 
         assertThat(IntStream.range(0, 6).mapToObj(i -> dealer.next()).map(trial -> trial.workload() + trial.faults()))
                 .containsExactly(
-                        "append[pause:leader]",
-                        "register[pause:leader]",
-                        "append[kill:all]",
-                        "register[kill:all]",
-                        "append[restart:one]",
-                        "register[restart:one]");
+                        "append[pause@leader]",
+                        "register[pause@leader]",
+                        "append[kill@all]",
+                        "register[kill@all]",
+                        "append[restart@one]",
+                        "register[restart@one]");
     }
 
     @Test
@@ -138,7 +138,7 @@ class RunChooserTest {
 
         assertThat(IntStream.range(0, 24)
                         .mapToObj(i -> chooser.next())
-                        .filter(run -> run.arguments().contains("aimed")))
+                        .filter(run -> run.arguments().contains("targeted")))
                 .hasSize(3)
                 .allSatisfy(run -> {
                     assertThat(run.place() + " " + run.workload()).isEqualTo("all store");

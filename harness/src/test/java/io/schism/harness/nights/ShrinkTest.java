@@ -52,9 +52,9 @@ class ShrinkTest {
     void aRunWithSixFaults() throws IOException {
         run = Files.createDirectories(folder.resolve("red"));
         Files.writeString(run.resolve("run.json"), """
-                {"workload": "store", "system": "raft", "environment": "local", "nodes": ["n1"], "concurrency": 10, "seed": 7,
+                {"workload": "store", "system": "ratis", "environment": "local", "nodes": ["n1"], "concurrency": 10, "seed": 7,
                  "started": "2026-12-17T20:00:00Z", "commandLine": [], "versions": {},
-                 "configuration": {"system": "raft", "env": "local", "nodes": 5, "workload": "store", "time-limit": "20s", "concurrency": 10,
+                 "configuration": {"system": "ratis", "env": "local", "nodes": 5, "workload": "store", "time-limit": "20s", "concurrency": 10,
                   "set": {"read": "default"}}}
                 """);
         Files.writeString(run.resolve("verdict.json"), VERDICT.formatted("invalid"));
@@ -82,7 +82,7 @@ class ShrinkTest {
         assertThat(shrink.run().orElseThrow())
                 .as("%s", lines)
                 .contains(
-                        "1. Start 3 nodes of raft with read=default.",
+                        "1. Start 3 nodes of ratis with read=default.",
                         "3. At 4.0 s, for 1.0 s",
                         "Without this it failed in 0 of",
                         "--plan")
@@ -90,8 +90,9 @@ class ShrinkTest {
         assertThat(run.resolve("shrunk/plan.jsonl")).content().hasLineCount(1).contains("partition");
 
         assertThat(shrink.asBug("weak-reads", Map.of()))
-                .contains("row(\"weak-reads\", \"raft\", \"partition:one\")", ".guilty(\"--system raft", "read=default")
-                .contains(".healthy(\"--system raft");
+                .contains(
+                        "row(\"weak-reads\", \"ratis\", \"partition@one\")", ".guilty(\"--system ratis", "read=default")
+                .contains(".healthy(\"--system ratis");
         assertThat(shrink.asBug("weak-reads", Map.of("read", "default"))).startsWith("No row");
     }
 
@@ -103,7 +104,7 @@ class ShrinkTest {
 
         assertThat(lines.get(1))
                 .isEqualTo(
-                        "first with only what was in force at the contradiction: partition:one at 4.0 s, kill:one at 5.0 s");
+                        "first with only what was in force at the contradiction: partition@one at 4.0 s, kill@one at 5.0 s");
         assertThat(lines.get(2)).isEqualTo("enough:     the other 4 faults can be left out");
     }
 

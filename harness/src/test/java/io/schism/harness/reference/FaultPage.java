@@ -24,16 +24,16 @@ final class FaultPage {
 
             ## Choosing faults
 
-            `--faults` takes `none`, `all`, or a list such as `partition,kill:leader,disk:full@follower`. Each item is a family with an optional
-            variant and target. Without a variant, Schism chooses among those of the profile. `all,-damage` means all without `damage`.
+            `--faults` takes `none`, `all`, or a list such as `partition,kill@leader,disk:full@follower`. Each item is a family with an optional
+            variant and target. Without a variant, Schism chooses among those of the profile. `all,-corrupt-file` means all without `corrupt-file`.
             If you name a variant that does not work here, you get an error with the reason. `all` leaves out what does not work, and says so.
 
-            `--faults aimed` chooses each fault while the run goes on, to bring about [the situations in which systems fail](../store.md#aimed-faults).
+            `--faults targeted` chooses each fault while the run goes on, to bring about [the situations in which systems fail](../store.md#aimed-faults).
             It is the default of the workload `store`, unless one of the options below is given.
 
             | option | |
             | --- | --- |
-            | `--profile NAME` | how many and how severe faults, see below |
+            | `--intensity NAME` | how many and how severe faults, see below |
             | `--fault-interval TIME` | mean time between two faults |
             | `--targets LIST` | hit only these targets |
             | `--keep-quorum` | never hit a majority of the nodes at the same time |
@@ -44,7 +44,7 @@ final class FaultPage {
 
             ## Plans
 
-            `--plan` injects exactly the faults of a plan: the `faults.jsonl` of an earlier run, `ledger:NAME` for the plan of a [known bug](bugs.md),
+            `--plan` injects exactly the faults of a plan: the `faults.jsonl` of an earlier run, `builtin:NAME` for the plan of a [known bug](bugs.md),
             or a file that you write. Each line is a fault; only `planned` lines count:
 
             ```
@@ -64,8 +64,8 @@ final class FaultPage {
             - `packet:loss`, `duplicate`, `reorder` and `corrupt` need `--env docker`, and a kernel with netem or a packet queue. `--env local` can only
               cut, delay and slow down links.
             - `freeze` and `memory` need control groups (cgroups). With `--env local` this means Linux and root, or cgroup v2 and
-              `systemd-run --user --scope -p Delegate=yes ./schism test …`. `slow` also works without them, less exactly.
-            - `disk`, `damage` and `power` need FUSE: `apt-get install libfuse2`, and root or `fusermount`. Each node then gets its own file system.
+              `systemd-run --user --scope -p Delegate=yes ./schism test …`. `cpu-throttle` also works without them, less exactly.
+            - `disk`, `corrupt-file` and `power` need FUSE: `apt-get install libfuse2`, and root or `fusermount`. Each node then gets its own file system.
               `power` loses what was written in the last five seconds and not synced. It never loses directory entries or parts of a page.
               With `disk:full`, every write fails, even to space that was reserved before.
             - `clock` needs Linux.
@@ -93,7 +93,7 @@ final class FaultPage {
 
     private static void profiles(StringBuilder page) {
         page.append("\n## Profiles\n\n");
-        row(page, "`--profile`", "a fault every", "held for", "overlaps", "always leaves a majority");
+        row(page, "`--intensity`", "a fault every", "held for", "overlaps", "always leaves a majority");
         row(page, "---", "---", "---", "---", "---");
         for (Profile profile : Profile.values()) {
             row(

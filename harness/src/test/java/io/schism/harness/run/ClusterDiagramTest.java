@@ -131,7 +131,7 @@ class ClusterDiagramTest {
         History history = History.of(operations);
         CheckResult result = Linearizable.of(Models.named("cas-register")).check(history, Budget.ofDefaults());
         RunInfo info = new RunInfo(
-                "register", "raft", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
+                "register", "ratis", "local", NODES, 3, 1, Instant.EPOCH, null, List.of(), Map.of(), Map.of());
         return new RunRecord(
                 info,
                 history,

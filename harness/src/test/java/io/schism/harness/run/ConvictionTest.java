@@ -77,10 +77,10 @@ class ConvictionTest {
     /** A leader that hears nobody, and then is heard by nobody: chance alone catches it at too few old answers on a slow machine. */
     private RunOptions raft(String read) {
         return RunConfiguration.builder()
-                .system("raft")
+                .system("ratis")
                 .nodes(3)
                 .settings(Map.of("read", read))
-                .plan(Path.of("ledger:deaf-then-cut-leader"))
+                .plan(Path.of("builtin:drop-inbound-then-partition-leader"))
                 .rate(300)
                 .concurrency(60)
                 .timeLimit(Duration.ofSeconds(23))
@@ -91,7 +91,7 @@ class ConvictionTest {
         return RunConfiguration.builder()
                 .system("etcd")
                 .settings(Map.of("read", read))
-                .faults("partition:leader,pause:leader")
+                .faults("partition@leader,pause@leader")
                 .faultInterval(Duration.ofSeconds(3))
                 .timeLimit(Duration.ofSeconds(20))
                 .runs(runs);

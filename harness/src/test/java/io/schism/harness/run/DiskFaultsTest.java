@@ -45,7 +45,7 @@ final class DiskFaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"local, etcd, set", "local, raft, register", "docker, etcd, register"})
+    @CsvSource({"local, etcd, set", "local, ratis, register", "docker, etcd, register"})
     void provesEveryTroubleAndRecovers(String environment, String system, String workload) throws Exception {
         requires(environment, system);
 
@@ -61,7 +61,7 @@ final class DiskFaultsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"local, etcd, etcd, truncate-wal", "local, raft, etcd, flip-snapshot"})
+    @CsvSource({"local, etcd, etcd, truncate-wal", "local, ratis, etcd, flip-snapshot"})
     void replacesANodeWhoseFilesWereDamaged(String environment, String system, String binary, String variant)
             throws Exception {
         replacesTheDamagedNode(environment, system, binary, variant);
@@ -72,7 +72,7 @@ final class DiskFaultsTest {
     @CsvSource({
         "local, etcd, etcd, flip-snapshot",
         "local, etcd, 3.5, flip-wal",
-        "local, raft, etcd, truncate-wal",
+        "local, ratis, etcd, truncate-wal",
         "docker, etcd, etcd, flip-wal",
         "docker, etcd, etcd, truncate-snapshot"
     })
@@ -88,7 +88,7 @@ final class DiskFaultsTest {
             NeedsEtcd.version(binary);
         }
 
-        RunOptions options = configuration(system, planned(1, "3000ms", "damage", variant))
+        RunOptions options = configuration(system, planned(1, "3000ms", "corrupt-file", variant))
                 .environment(environment)
                 .timeLimit(Duration.ofSeconds(7));
         RunOutcome outcome = WholeRun.of(system.equals("etcd") ? options.program(binary) : options);

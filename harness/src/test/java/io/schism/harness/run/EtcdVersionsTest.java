@@ -7,6 +7,7 @@ import io.schism.checkers.Verdict;
 import io.schism.harness.environment.Finding;
 import io.schism.harness.system.etcd.NeedsEtcd;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.FaultWindow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +103,7 @@ class EtcdVersionsTest {
         List<String> faults = new ArrayList<>();
         FaultCatalog.standard().families().forEach(family -> {
             List<String> variants = family.variants().stream()
-                    .map(variant -> family.name() + ":" + variant.name())
+                    .map(variant -> FaultLabel.of(family.name(), variant.name()))
                     .filter(possible::contains)
                     .toList();
             if (!variants.isEmpty() && !family.name().equals(MISTAKE)) {
@@ -115,7 +116,7 @@ class EtcdVersionsTest {
     private Path plan(List<String> faults) throws IOException {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < faults.size(); i++) {
-            String[] names = faults.get(i).split(":");
+            String[] names = faults.get(i).split("[:@]");
             lines.add(
                     "{\"id\":%d,\"event\":\"planned\",\"at\":\"%dms\",\"hold\":\"%dms\",\"fault\":\"%s\",\"variant\":\"%s\",\"seed\":%d}"
                             .formatted(

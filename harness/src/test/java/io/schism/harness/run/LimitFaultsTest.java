@@ -21,7 +21,7 @@ final class LimitFaultsTest {
     /** The last two hit the same node at once. */
     private static final String PLAN = String.join(
             "\n",
-            planned(1, "2000ms", "slow", "one"),
+            planned(1, "2000ms", "cpu-throttle", "one"),
             planned(2, "5000ms", "freeze", "leader"),
             planned(3, "9000ms", "memory", "leader"),
             planned(4, "14000ms", "freeze", "all"),
@@ -36,7 +36,7 @@ final class LimitFaultsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"etcd", "raft"})
+    @ValueSource(strings = {"etcd", "ratis"})
     void provesEveryLimitAndRecovers(String system) throws Exception {
         if (system.equals("etcd")) {
             Needs.etcd();

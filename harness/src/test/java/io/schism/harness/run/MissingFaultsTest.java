@@ -23,23 +23,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** When a run is unknown because a fault that was asked for did not happen. */
 class MissingFaultsTest {
     private static final Missed NOTHING_TO_DAMAGE =
-            new Missed("damage", "damage:flip-snapshot", false, "there is no snapshot yet");
+            new Missed("corrupt-file", "corrupt-file:flip-snapshot", false, "there is no snapshot yet");
 
     @Test
     void aFaultThatWasNamedAndNeverHappenedLeavesTheRunUnknown() {
-        RunOptions named = run().faults("kill,damage");
+        RunOptions named = run().faults("kill,corrupt-file");
 
         assertThat(judged(named, Set.of("kill"), NOTHING_TO_DAMAGE).reason())
-                .startsWith("nemesis: damage never happened: there is no snapshot yet; ");
-        assertThat(judged(named, Set.of("kill", "damage")).verdict()).isEqualTo(Verdict.VALID);
+                .startsWith("nemesis: corrupt-file never happened: there is no snapshot yet; ");
+        assertThat(judged(named, Set.of("kill", "corrupt-file")).verdict()).isEqualTo(Verdict.VALID);
         assertThat(judged(named, Set.of("kill")).reason())
-                .contains("damage never happened: the run was too short for it; give a longer --time-limit");
+                .contains("corrupt-file never happened: the run was too short for it; give a longer --time-limit");
     }
 
     @Test
     void aFaultThatNobodyNamedIsLeftOut() {
-        for (RunOptions choice :
-                List.of(run(), run().faults("all"), run().faults("kill,damage").optionalFaults())) {
+        for (RunOptions choice : List.of(
+                run(), run().faults("all"), run().faults("kill,corrupt-file").optionalFaults())) {
             assertThat(judged(choice, Set.of("kill"), NOTHING_TO_DAMAGE).verdict())
                     .isEqualTo(Verdict.VALID);
         }
@@ -47,7 +47,7 @@ class MissingFaultsTest {
 
     @Test
     void aRunInWhichNoFaultHappenedAtAllIsUnknown() {
-        assertThat(judged(run(), Set.of(), new Missed("kill", "kill:one", false, "the run ended first"))
+        assertThat(judged(run(), Set.of(), new Missed("kill", "kill@one", false, "the run ended first"))
                         .reason())
                 .startsWith("nemesis: no fault happened: the run ended first; ");
         assertThat(judged(run().faults("none"), Set.of()).verdict()).isEqualTo(Verdict.VALID);
@@ -61,14 +61,14 @@ class MissingFaultsTest {
         RunOptions early = run().plan(plan);
 
         assertThat(judged(early, Set.of("kill")).reason())
-                .contains("kill:one is planned for 40s, after the end of the run; give a longer --time-limit");
+                .contains("kill@one is planned for 40s, after the end of the run; give a longer --time-limit");
         assertThat(judged(run().plan(plan).timeLimit(Duration.ofSeconds(50)), Set.of("kill"))
                         .verdict())
                 .isEqualTo(Verdict.VALID);
     }
 
     private static RunOptions run() {
-        return RunConfiguration.builder().system("raft").timeLimit(Duration.ofSeconds(30));
+        return RunConfiguration.builder().system("ratis").timeLimit(Duration.ofSeconds(30));
     }
 
     /** The verdict of a run without violations in which only faults of these families happened. */

@@ -38,7 +38,7 @@ class ReadmissionTest {
     Path runs;
 
     @ParameterizedTest
-    @ValueSource(strings = {"etcd", "raft"})
+    @ValueSource(strings = {"etcd", "ratis"})
     void letsANodeInAgainThatWasRemovedByAForgottenRequest(String name) throws Exception {
         if (name.equals("etcd")) {
             Needs.etcd();

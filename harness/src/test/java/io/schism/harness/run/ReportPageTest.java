@@ -67,7 +67,7 @@ class ReportPageTest {
         open(outcome.directory().resolve("report.html"), 1280, false);
 
         assertThat(browser().ask("document.querySelector('h1').textContent").asText())
-                .isEqualTo("register on raft");
+                .isEqualTo("register on ratis");
         assertThat(count("[data-chart] .tick")).as("ticks of the charts").isGreaterThan(5);
         assertThat(count(".role.leader"))
                 .as("the node's log told that it leads, and the diagram shows it")
@@ -195,7 +195,7 @@ class ReportPageTest {
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
         RunInfo info = new RunInfo(
                 name,
-                "raft",
+                "ratis",
                 "local",
                 NODES,
                 3,

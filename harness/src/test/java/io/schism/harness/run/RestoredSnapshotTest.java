@@ -38,7 +38,7 @@ class RestoredSnapshotTest {
 
     @Test
     void convictsRaftPutBackToAnOldSnapshot() throws Exception {
-        convicts(run("raft", "restore"));
+        convicts(run("ratis", "restore"));
     }
 
     private static void convicts(RunOutcome outcome) throws IOException {

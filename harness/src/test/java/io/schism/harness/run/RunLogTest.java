@@ -41,12 +41,12 @@ class RunLogTest {
     void keepsFaultsSoThatTheyCanBeReadAndDoneAgain() {
         RunConfiguration configuration =
                 RunConfiguration.builder().nodes(3).seed(1).runs(runs).build();
-        RunInfo info = RunFacts.of(configuration, Systems.named("raft").create(), 1);
+        RunInfo info = RunFacts.of(configuration, Systems.named("ratis").create(), 1);
         RunDirectory directory = RunStore.at(runs).create(info);
         History history;
         try (RunLog ledger = RunLog.open(directory, info, () -> 0)) {
-            ledger.fault(new FaultEvent(KILL, 0, "kill:leader", List.of(), new Planned(KILL)));
-            ledger.fault(new FaultEvent(PAUSE, 0, "pause:one", List.of(), new Planned(PAUSE)));
+            ledger.fault(new FaultEvent(KILL, 0, "kill@leader", List.of(), new Planned(KILL)));
+            ledger.fault(new FaultEvent(PAUSE, 0, "pause@one", List.of(), new Planned(PAUSE)));
             ledger.fault(new FaultEvent(
                     KILL,
                     20,
@@ -56,9 +56,9 @@ class RunLogTest {
             ledger.fault(new FaultEvent(
                     KILL, 30, "kill n2", N2, new FaultEvent.Evidence(new Proof(true, "pid 7 is gone", Map.of()))));
             ledger.fault(new FaultEvent(KILL, 40, "kill n2", N2, new Healed(Duration.ofMillis(8), 2)));
-            ledger.fault(new FaultEvent(PAUSE, 50, "pause:one", List.of(), new Skipped("the run ended first")));
+            ledger.fault(new FaultEvent(PAUSE, 50, "pause@one", List.of(), new Skipped("the run ended first")));
             ledger.fault(new FaultEvent(
-                    PAUSE, 60, "pause:one", List.of(), new Problem(2, Problem.Kind.NOT_INJECTED, "no such process")));
+                    PAUSE, 60, "pause@one", List.of(), new Problem(2, Problem.Kind.NOT_INJECTED, "no such process")));
             history = ledger.history();
         }
 
@@ -84,7 +84,7 @@ class RunLogTest {
                                 2,
                                 "pause",
                                 "one",
-                                "pause:one",
+                                "pause@one",
                                 List.of(),
                                 5_000_000_000L,
                                 null,

@@ -36,7 +36,7 @@ class StallTest {
     void createRun(@TempDir Path runs) {
         RunConfiguration configuration =
                 RunConfiguration.builder().nodes(3).runs(runs).build();
-        info = RunFacts.of(configuration, Systems.named("raft").create(), 1);
+        info = RunFacts.of(configuration, Systems.named("ratis").create(), 1);
         directory = RunStore.at(runs).create(info);
     }
 

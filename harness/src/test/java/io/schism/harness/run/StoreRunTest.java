@@ -28,7 +28,7 @@ class StoreRunTest {
     Path runs;
 
     @ParameterizedTest
-    @ValueSource(strings = {"raft", "etcd"})
+    @ValueSource(strings = {"ratis", "etcd"})
     void passesHealthyClusters(String system) {
         if (system.equals("etcd")) {
             Needs.etcd();
@@ -41,7 +41,7 @@ class StoreRunTest {
 
     /** No fault is needed: one node after the other lags a little. */
     @ParameterizedTest
-    @CsvSource({"raft, stale", "etcd, serializable"})
+    @CsvSource({"ratis, stale", "etcd, serializable"})
     void convictsNodesThatAnswerFromTheirOwnCopy(String system, String read) {
         if (system.equals("etcd")) {
             Needs.etcd();
@@ -51,19 +51,19 @@ class StoreRunTest {
 
     @Test
     void convictsRaftWithItsOwnDefaultReads() {
-        convicts(store("raft")
+        convicts(store("ratis")
                 .settings(Map.of("read", "default", "election-timeout", "2s"))
-                .plan(Path.of("ledger:deaf-then-cut-leader"))
+                .plan(Path.of("builtin:drop-inbound-then-partition-leader"))
                 .timeLimit(Duration.ofSeconds(23)));
     }
 
     @Test
     void aimsByDefaultAndLeavesAPlanThatCanBeRepeated() {
         RunOutcome outcome = WholeRun.of(
-                store("raft").settings(Map.of("read", "logged")).seed(1).timeLimit(Duration.ofSeconds(10)));
+                store("ratis").settings(Map.of("read", "logged")).seed(1).timeLimit(Duration.ofSeconds(10)));
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
-        assertThat(outcome.record().info().configuration()).containsEntry("faults", "aimed");
+        assertThat(outcome.record().info().configuration()).containsEntry("faults", "targeted");
         assertThat(PlanFile.read(outcome.directory().resolve("faults.jsonl")).faults())
                 .isNotEmpty()
                 .hasSameSizeAs(outcome.record().faults());
@@ -73,10 +73,10 @@ class StoreRunTest {
 
     @Test
     void drawsFaultsWhenAnOptionSaysHow() {
-        RunOptions paced = store("raft").faultInterval(Duration.ofSeconds(2));
+        RunOptions paced = store("ratis").faultInterval(Duration.ofSeconds(2));
 
         assertThat(paced.build().faults()).isEqualTo("partition,kill,pause");
-        assertThatThrownBy(() -> paced.faults("aimed").build()).hasMessageContaining("--fault-interval");
+        assertThatThrownBy(() -> paced.faults("targeted").build()).hasMessageContaining("--fault-interval");
     }
 
     @Test
@@ -91,7 +91,7 @@ class StoreRunTest {
 
     @Test
     void refusesAFolderThatRatisWouldTakeForTwo() {
-        assertThatThrownBy(() -> replay(store("raft").runs(runs.resolve("a,b")).faults("none")))
+        assertThatThrownBy(() -> replay(store("ratis").runs(runs.resolve("a,b")).faults("none")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("the path has a comma");
     }

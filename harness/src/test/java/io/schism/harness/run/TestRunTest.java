@@ -91,7 +91,7 @@ class TestRunTest {
 
     private RunConfiguration configuration() {
         return RunConfiguration.builder()
-                .system("raft")
+                .system("ratis")
                 .nodes(1)
                 .workload("register")
                 .faults("none")

@@ -39,7 +39,7 @@ class GridTest {
 
     @Test
     void triesTheDefaultToo() {
-        for (String system : List.of("etcd", "raft")) {
+        for (String system : List.of("etcd", "ratis")) {
             Conditions conditions = new Conditions(system, 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
 
             assertThat(Grid.candidates(conditions, Duration.ofMillis(10))).contains(conditions.usual());

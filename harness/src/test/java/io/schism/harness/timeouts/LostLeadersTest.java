@@ -18,7 +18,7 @@ class LostLeadersTest {
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void measuresHowLongNobodyWritesAfterALeaderIsLost(@TempDir Path directory) {
         // Given
-        Conditions conditions = new Conditions("raft", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
+        Conditions conditions = new Conditions("ratis", 3, Duration.ZERO, Duration.ZERO, 0, Duration.ZERO);
         Timeouts timeouts = new Timeouts(Duration.ofMillis(250), Duration.ofMillis(1000));
         List<Integer> told = new ArrayList<>();
 

@@ -8,6 +8,7 @@ import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.network.NetworkFaults;
 import io.schism.nemesis.operator.OperatorFaults;
 import io.schism.nemesis.process.ProcessFaults;
+import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Plan;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.Profile;
@@ -80,12 +81,12 @@ public final class FaultCatalog {
     }
 
     /**
-     * Reads a list as {@code --faults} takes it: {@code none}, {@code all}, or {@code partition,kill:leader,clock:bump@one}.
+     * Reads a list as {@code --faults} takes it: {@code none}, {@code all}, or {@code partition,kill@leader,clock:bump@one}.
      *
      * @throws IllegalArgumentException in one line
      */
     public FaultSelection parse(String list) {
-        return FaultSelection.parse(this, list);
+        return FaultSelection.parse(this, Aliases.faults(list));
     }
 
     /** The controls that faults of this selection may need. */

@@ -1,6 +1,8 @@
 package io.schism.nemesis.catalog;
 
+import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.schedule.Target;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -37,7 +39,7 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
     }
 
     /**
-     * One item: {@code kill}, {@code partition:leader}, {@code clock:bump@leader}.
+     * One item: {@code kill}, {@code partition@leader}, {@code clock:bump@leader}.
      *
      * @param fault the family
      * @param variant the one variant asked for, or empty for those that the profile takes
@@ -46,13 +48,12 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
     public record Item(String fault, Optional<String> variant, Optional<Target> target) {
         @Override
         public String toString() {
-            return fault
-                    + variant.map(name -> ":" + name).orElse("")
+            return FaultLabel.of(fault, variant.orElse(""))
                     + target.map(whom -> "@" + whom.word()).orElse("");
         }
     }
 
-    /** Reads {@code family[:variant][@target]}, separated by commas; or {@code none}; or {@code all}, without some: {@code all,-damage}. */
+    /** Reads {@code family[:variant][@target]}, separated by commas; or {@code none}; or {@code all}, without some: {@code all,-corrupt-file}. */
     static FaultSelection parse(FaultCatalog catalog, String list) {
         List<String> words = List.of(list.strip().split("\\s*,\\s*", -1));
         if (words.contains("none") || words.contains("all")) {
@@ -72,8 +73,9 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
     private static FaultSelection noneOrAll(FaultCatalog catalog, String list, List<String> words) {
         boolean everything = words.contains("all");
         if (words.size() > 1 && !(everything && words.stream().allMatch(FaultSelection::allOrWithout))) {
-            throw new IllegalArgumentException("faults (" + list + ") mixes " + (everything ? "all" : "none")
-                    + " with others; " + (everything ? "only all,-damage and the like can be" : "it must stand alone"));
+            throw new IllegalArgumentException(
+                    "faults (" + list + ") mixes " + (everything ? "all" : "none") + " with others; "
+                            + (everything ? "only all,-corrupt-file and the like can be" : "it must stand alone"));
         }
         if (!everything) {
             return NONE;
@@ -93,13 +95,30 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         return word.equals("all") || word.startsWith("-");
     }
 
+    /** Resolves {@code family@target} to the variant named after the target, or else to all variants that accept it. */
+    private static Item targeted(FaultFamily family, Target target) {
+        if (family.variant(target.word()).isPresent()) {
+            return new Item(family.name(), Optional.of(target.word()), Optional.empty());
+        }
+        if (family.variants().stream().noneMatch(variant -> variant.targets().contains(target))) {
+            throw new IllegalArgumentException(
+                    "fault " + family.name() + " does not support the target " + target.word() + "; use one of "
+                            + family.variants().stream()
+                                    .map(variant -> FaultLabel.of(family.name(), variant.name()))
+                                    .collect(Collectors.joining(", ")));
+        }
+        return new Item(family.name(), Optional.empty(), Optional.of(target));
+    }
+
     private static Item item(FaultCatalog catalog, String word) {
         int at = word.indexOf('@');
         Optional<Target> target = at < 0 ? Optional.empty() : Optional.of(Target.parse(word.substring(at + 1)));
         String what = at < 0 ? word : word.substring(0, at);
         int colon = what.indexOf(':');
         if (colon < 0) {
-            return new Item(catalog.family(what).name(), Optional.empty(), target);
+            FaultFamily family = catalog.family(what);
+            return target.map(nodes -> targeted(family, nodes))
+                    .orElseGet(() -> new Item(family.name(), Optional.empty(), Optional.empty()));
         }
         FaultVariant variant = catalog.variant(what.substring(0, colon), what.substring(colon + 1));
         if (target.isPresent() && variant.targets().isEmpty()) {

@@ -4,6 +4,7 @@ import io.schism.nemesis.catalog.FaultSelection.Item;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.schedule.Profile;
 import io.schism.nemesis.schedule.Repertoire;
 import io.schism.nemesis.schedule.Repertoire.LeftOut;
@@ -54,8 +55,9 @@ final class RepertoireBuilder {
             throw refused(item, reason);
         });
         if (!take(item, variant)) {
-            throw new IllegalArgumentException("fault (" + item + ") has no target with these --targets, --profile and"
-                    + " --keep-quorum; name one, such as " + item.fault() + ":" + variant.name() + "@one");
+            throw new IllegalArgumentException(
+                    "fault (" + item + ") has no target with these --targets, --intensity and"
+                            + " --keep-quorum; name one, such as " + item.fault() + ":" + variant.name() + "@one");
         }
     }
 
@@ -75,10 +77,11 @@ final class RepertoireBuilder {
         }
         if (!some && !selection.everything()) {
             throw refused.isEmpty()
-                    ? new IllegalArgumentException(
-                            "fault (" + item + ") has no variant with these --targets, --profile and"
-                                    + " --keep-quorum; name one, such as " + item.fault() + ":"
-                                    + family.variants().get(0).name())
+                    ? new IllegalArgumentException("fault (" + item
+                            + ") has no variant with these --targets, --intensity and"
+                            + " --keep-quorum; name one, such as "
+                            + FaultLabel.of(
+                                    item.fault(), family.variants().get(0).name()))
                     : refused(item, refused.get(0).reason());
         }
         leftOut.addAll(refused);
@@ -88,12 +91,13 @@ final class RepertoireBuilder {
     private boolean wanted(Item item, FaultVariant variant) {
         boolean unasked = selection.everything()
                 ? variant.onlyOnDemand().isPresent()
-                : selection.onlyNamed().contains(item.fault() + ":" + variant.name());
+                : selection.onlyNamed().contains(FaultLabel.of(item.fault(), variant.name()));
         if (unasked || (keepQuorum && variant.againstQuorum())) {
             return false;
         }
-        if (variant.target().isPresent() && item.target().isPresent()) {
-            return item.target().equals(variant.target());
+        if (item.target().isPresent()
+                && !variant.targets().contains(item.target().get())) {
+            return false;
         }
         if (variant.target().isPresent() && !selection.targets().isEmpty()) {
             return selection.targets().contains(variant.target().get());

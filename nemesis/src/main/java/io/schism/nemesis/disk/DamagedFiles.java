@@ -54,7 +54,7 @@ record DamagedFiles(Node node, Damage damage, long seed, Controls controls) impl
 
     static FaultFamily family() {
         return new FaultFamily(
-                "damage",
+                "corrupt-file",
                 "Stops a node, damages its files, and starts it again. Afterwards the node is replaced by an empty member.",
                 List.of(
                         variant("Flips bits in the log.", Part.WAL, Harm.FLIP, BITS),

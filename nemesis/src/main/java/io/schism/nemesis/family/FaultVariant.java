@@ -106,7 +106,7 @@ public final class FaultVariant {
         return onlyOnDemand;
     }
 
-    /** Whom it hits, when that is what the variant is about: {@code kill:leader}. */
+    /** Whom it hits, when that is what the variant is about: {@code kill@leader}. */
     public Optional<Target> target() {
         return target;
     }

@@ -37,7 +37,7 @@ enum Shape {
             return split(nodes, 1);
         }
     },
-    MAJORITYS_LEADER(
+    LEADER_IN_MINORITY(
             "the leader and others, together a minority, are cut off from the rest",
             Profile.NIGHTLY,
             Order.LEADER_FIRST,
@@ -117,14 +117,16 @@ enum Shape {
             return Cut.oneWay(Cut.without(nodes, half), half, half);
         }
     },
-    DEAF_LEADER("the leader loses incoming traffic from the other nodes", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+    LEADER_DROP_INBOUND(
+            "the leader loses incoming traffic from the other nodes", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> leader = nodes.subList(0, 1);
             return Cut.oneWay(nodes.subList(1, nodes.size()), leader, leader);
         }
     },
-    MUTE_LEADER("the leader loses outgoing traffic to the other nodes", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+    LEADER_DROP_OUTBOUND(
+            "the leader loses outgoing traffic to the other nodes", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> leader = nodes.subList(0, 1);
@@ -192,7 +194,10 @@ enum Shape {
 
     /** Whether the leader is left without a quorum. */
     boolean deposing() {
-        return this == LEADER || this == MAJORITYS_LEADER || this == DEAF_LEADER || this == MUTE_LEADER;
+        return this == LEADER
+                || this == LEADER_IN_MINORITY
+                || this == LEADER_DROP_INBOUND
+                || this == LEADER_DROP_OUTBOUND;
     }
 
     private static int majority(List<Node> nodes) {

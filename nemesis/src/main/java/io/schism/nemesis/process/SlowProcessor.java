@@ -33,7 +33,7 @@ record SlowProcessor(List<Node> nodes, double cores, CpuControl cpu, SharedProce
 
     static FaultFamily family() {
         return new FaultFamily(
-                "slow",
+                "cpu-throttle",
                 "Gives its target a small share of a core: everything becomes slow, nothing fails.",
                 FaultVariant.of("Gives %s a small share of a core.")
                         .provedBy("how often the kernel held it back")

@@ -2,6 +2,7 @@ package io.schism.nemesis.run;
 
 import io.schism.nemesis.Coverage;
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.target.Control;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ public enum Aim {
     PAUSED_LEADER(
             Coverage.STALE_LEADER,
             new Step(0, 3400, "partition", "one-link", Map.of()).optional(),
-            new Step(200, 3200, "partition", "mute-leader", Map.of()).optional(),
+            new Step(200, 3200, "partition", "leader-drop-outbound", Map.of()).optional(),
             new Step(400, 3000, "partition", "leader", Map.of()).optional(),
             new Step(400, 2500, "pause", "leader", Map.of()),
             Step.slowLinks(700, 1700).optional()),
@@ -36,7 +37,7 @@ public enum Aim {
     KILLED_LEADER(
             Coverage.WRITE_IN_FLIGHT,
             new Step(0, 2300, "partition", "one-link", Map.of()).optional(),
-            new Step(200, 2100, "partition", "mute-leader", Map.of()).optional(),
+            new Step(200, 2100, "partition", "leader-drop-outbound", Map.of()).optional(),
             new Step(400, 1900, "kill", "leader", Map.of()),
             Step.slowLinks(700, 1900).optional()),
 
@@ -61,13 +62,13 @@ public enum Aim {
             Step.hearsLate(2700, 8800, 800),
             Step.hearsLate(3600, 7900, 800),
             Step.hearsLate(4500, 7000, 800),
-            new Step(6700, 4800, "partition", "mute-leader", Map.of())),
+            new Step(6700, 4800, "partition", "leader-drop-outbound", Map.of())),
 
     /** It is still writing entries of a leader that is deposed meanwhile. With five nodes it is cut off together with that leader. */
     SLOW_FOLLOWER(
             Coverage.DISK_FAULT,
             new Step(0, 6000, "disk", "slow-fsync", Map.of("target", "follower", "delay", "4s")),
-            new Step(400, 2500, "partition", "majoritys-leader", Map.of())),
+            new Step(400, 2500, "partition", "leader-in-minority", Map.of())),
 
     /** It meets the cluster at full speed. No sync ends in its first moment, so whatever is acknowledged before its sync is lost. */
     POWER_FAILURE(Coverage.WRITE_BEFORE_POWER_FAILURE, new Step(0, 300, "power", "all", Map.of())),
@@ -113,7 +114,7 @@ public enum Aim {
     public static Set<String> faults() {
         return Stream.of(values())
                 .flatMap(aim -> aim.steps.stream())
-                .map(step -> step.fault + ":" + step.variant)
+                .map(step -> FaultLabel.of(step.fault, step.variant))
                 .collect(Collectors.toUnmodifiableSet());
     }
 

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Aiming {
     /** What {@code --faults} calls it. */
-    public static final String WORD = "aimed";
+    public static final String WORD = "targeted";
 
     /** Counting takes longer as the history grows, so it ends after so many rounds. */
     private static final int COUNTED_ROUNDS = 4;

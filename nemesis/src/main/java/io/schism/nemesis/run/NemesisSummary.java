@@ -36,7 +36,7 @@ public record NemesisSummary(
      * A fault that did not happen.
      *
      * @param family {@code kill}
-     * @param name {@code kill:one}, or what it did and to whom
+     * @param name {@code kill@one}, or what it did and to whom
      * @param begun whether it was injected and no measurement showed an effect; otherwise it was left out
      * @param why the reason, in words
      */
@@ -80,7 +80,7 @@ public record NemesisSummary(
                         .map(Missed::why);
     }
 
-    /** What was left out, one sentence a reason: {@code "kill:one, pause:all: the run ended first"}. */
+    /** What was left out, one sentence a reason: {@code "kill@one, pause@all: the run ended first"}. */
     public List<String> leftOutInWords() {
         Map<String, Set<String>> byReason = new LinkedHashMap<>();
         missed.stream()

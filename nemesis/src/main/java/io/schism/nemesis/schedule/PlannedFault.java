@@ -39,7 +39,12 @@ public record PlannedFault(
             new PlannedFault(1, Duration.ZERO, Duration.ZERO, "any", "usual", 0, Map.of());
 
     public PlannedFault {
-        parameters = Collections.unmodifiableMap(new LinkedHashMap<>(parameters));
+        FaultLabel label = new FaultLabel(fault, variant);
+        fault = label.fault();
+        variant = label.variant();
+        Map<String, String> copy = new LinkedHashMap<>(parameters);
+        copy.computeIfPresent(TARGET, (key, target) -> Aliases.resolve(Aliases.Kind.TARGET, target));
+        parameters = Collections.unmodifiableMap(copy);
         if (id < 1) {
             throw new IllegalArgumentException("id (" + id + ") of a planned fault must be 1 or more");
         }
@@ -63,7 +68,7 @@ public record PlannedFault(
 
     /** {@code partition:halves}, as {@code --faults} takes it. */
     public String label() {
-        return fault + ":" + variant;
+        return FaultLabel.of(fault, variant);
     }
 
     /** When it ends. */

@@ -2,7 +2,6 @@ package io.schism.nemesis.schedule;
 
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /** How rough a run is: which faults it draws by itself, how closely they follow each other and how long they last. */
@@ -58,9 +57,13 @@ public enum Profile {
         return needed.compareTo(this) <= 0;
     }
 
-    /** {@code calm}, {@code nightly}, {@code storm}. */
+    /** Returns the value of {@code --intensity}: {@code low}, {@code medium} or {@code high}. */
     public String word() {
-        return name().toLowerCase(Locale.ROOT);
+        return switch (this) {
+            case CALM -> "low";
+            case NIGHTLY -> "medium";
+            case STORM -> "high";
+        };
     }
 
     /**
@@ -70,9 +73,9 @@ public enum Profile {
      */
     public static Profile parse(String word) {
         return Arrays.stream(values())
-                .filter(profile -> profile.word().equals(word))
+                .filter(profile -> profile.word().equals(Aliases.resolve(Aliases.Kind.INTENSITY, word)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("profile (" + word + ") is not known; take one of "
+                .orElseThrow(() -> new IllegalArgumentException("intensity (" + word + ") is not known; take one of "
                         + Arrays.stream(values()).map(Profile::word).collect(Collectors.joining(", "))));
     }
 }

@@ -32,7 +32,7 @@ public record Repertoire(List<Family> families, List<LeftOut> leftOut) {
         for (LeftOut left : leftOut) {
             boolean some = families.stream().anyMatch(family -> family.name().equals(left.fault()));
             byReason.computeIfAbsent(left.reason(), reason -> new LinkedHashSet<>())
-                    .add(some ? left.fault() + ":" + left.variant() : left.fault());
+                    .add(some ? FaultLabel.of(left.fault(), left.variant()) : left.fault());
         }
         return byReason.entrySet().stream()
                 .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())

@@ -21,8 +21,8 @@ public enum Target {
     LEADER("the leader", Profile.NIGHTLY, 1),
     /** As many nodes as the cluster can lose and keep its quorum. */
     MINORITY("the largest minority", Profile.NIGHTLY, 3),
-    /** Any non-empty set of nodes (the word is Jepsen's). */
-    NIL("a random set of nodes", Profile.STORM, 1),
+    /** Any non-empty set of nodes (Jepsen's {@code nil} target). */
+    RANDOM("a random set of nodes", Profile.STORM, 1),
     /** The fewest nodes without which there is no quorum. */
     MAJORITY("the smallest majority", Profile.STORM, 1),
     /** Every node. */
@@ -60,7 +60,7 @@ public enum Target {
 
     /** Whether it takes the quorum away, always or by chance. */
     public boolean againstQuorum() {
-        return this == NIL || this == MAJORITY || this == ALL;
+        return this == RANDOM || this == MAJORITY || this == ALL;
     }
 
     /**
@@ -88,7 +88,7 @@ public enum Target {
             case MINORITY -> sorted(shuffled, nodes.size() - majority);
             case MAJORITY -> sorted(shuffled, majority);
             case ALL -> sorted(shuffled, nodes.size());
-            case NIL -> sorted(shuffled, 1 + random.nextInt(nodes.size()));
+            case RANDOM -> sorted(shuffled, 1 + random.nextInt(nodes.size()));
         };
     }
 
@@ -99,7 +99,7 @@ public enum Target {
      */
     public static Target parse(String word) {
         return Arrays.stream(values())
-                .filter(target -> target.word().equals(word))
+                .filter(target -> target.word().equals(Aliases.resolve(Aliases.Kind.TARGET, word)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("target (" + word + ") is not known; take one of "
                         + Arrays.stream(values()).map(Target::word).collect(Collectors.joining(", "))));

@@ -27,7 +27,7 @@ public sealed interface DiskImpairment {
     record SlowState(Duration delay) implements DiskImpairment {
         @Override
         public String kind() {
-            return "slow-state";
+            return "slow-db-fsync";
         }
     }
 

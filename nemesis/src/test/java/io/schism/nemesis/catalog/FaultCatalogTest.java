@@ -31,11 +31,11 @@ class FaultCatalogTest {
 
     @Test
     void readsAList() {
-        FaultSelection selection = catalog.parse("partition, kill:leader,pause");
+        FaultSelection selection = catalog.parse("partition, kill@leader,pause");
 
         assertThat(selection.items())
                 .extracting(FaultSelection.Item::toString)
-                .containsExactly("partition", "kill:leader", "pause");
+                .containsExactly("partition", "kill@leader", "pause");
     }
 
     @ParameterizedTest
@@ -46,7 +46,7 @@ class FaultCatalogTest {
                 "partition:leeder; variant (leeder) of fault partition is not known; take one of halves, random-halves,",
                 "kill,; faults (kill,) has an empty item; write none, all or a list such as partition,kill,pause",
                 "none,kill; faults (none,kill) mixes none with others; it must stand alone",
-                "kill,all; faults (kill,all) mixes all with others; only all,-damage and the like can be",
+                "kill,all; faults (kill,all) mixes all with others; only all,-corrupt-file and the like can be",
                 "none,-kill; faults (none,-kill) mixes none with others; it must stand alone",
                 "all,-kil; fault (kil) is not known; take none, all or some of partition, ",
                 "kill@primary; target (primary) is not known; take one of one, follower, leader",
@@ -72,7 +72,7 @@ class FaultCatalogTest {
         assertThat(variants("kill", Profile.NIGHTLY, false)).containsExactly("one", "follower", "leader", "minority");
         assertThat(variants("kill", Profile.STORM, false)).hasSize(Target.values().length);
         assertThat(variants("kill", Profile.STORM, true)).containsExactly("one", "follower", "leader", "minority");
-        assertThat(variants("kill:all", Profile.CALM, false)).containsExactly("all");
+        assertThat(variants("kill@all", Profile.CALM, false)).containsExactly("all");
     }
 
     @Test
@@ -87,9 +87,9 @@ class FaultCatalogTest {
 
     @Test
     void refusesByNameWhatTheQuorumForbids() {
-        assertThatThrownBy(() -> catalog.repertoire(catalog.parse("kill:majority"), controls, Profile.NIGHTLY, true))
+        assertThatThrownBy(() -> catalog.repertoire(catalog.parse("kill@majority"), controls, Profile.NIGHTLY, true))
                 .hasMessage(
-                        "fault (kill:majority) takes the quorum away and --keep-quorum forbids that; leave one of the two out");
+                        "fault (kill@majority) takes the quorum away and --keep-quorum forbids that; leave one of the two out");
     }
 
     @Test
@@ -98,8 +98,8 @@ class FaultCatalogTest {
 
         assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition"), controls, Profile.NIGHTLY, false))
                 .hasMessage("fault (partition) does not work here: this network has no drop; take --env docker");
-        assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition:one"), controls, Profile.NIGHTLY, false))
-                .hasMessage("fault (partition:one) does not work here: this network has no drop; take --env docker");
+        assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition@one"), controls, Profile.NIGHTLY, false))
+                .hasMessage("fault (partition@one) does not work here: this network has no drop; take --env docker");
     }
 
     @Test
@@ -118,11 +118,11 @@ class FaultCatalogTest {
             delimiter = '|',
             value = {
                 "packet | delay | dealy | parameter (dealy) of fault 1, packet:delay, is not known; it takes delay, jitter, correlation, links, target, nodes, keepQuorum",
-                "kill | one | target | parameter (target) of fault 1, kill:one, is not known; it takes nodes, keepQuorum",
+                "kill | one | target | parameter (target) of fault 1, kill@one, is not known; it takes nodes, keepQuorum",
                 "clock | bump | offfset | parameter (offfset) of fault 1, clock:bump, is not known; it takes offset, target, nodes, keepQuorum",
                 "disk | full | delay | parameter (delay) of fault 1, disk:full, is not known; it takes target, nodes, keepQuorum",
                 "packet | loss | probability | parameter probability (2s) of fault 1, packet:loss, must be a number, more than 0, 1 at most",
-                "damage | flip-wal | target | parameter target (2s) of fault 1, damage:flip-wal, must be one of one, follower, leader"
+                "corrupt-file | flip-wal | target | parameter target (2s) of fault 1, corrupt-file:flip-wal, must be one of one, follower, leader"
             })
     void refusesAParameterThatIsNotTheVariants(String fault, String variant, String parameter, String message) {
         assertThatThrownBy(() -> catalog.check(plan(fault, variant, Map.of(parameter, "2s"))))
@@ -137,7 +137,7 @@ class FaultCatalogTest {
         "packet, rate, bytesPerSecond, 1",
         "reset, one, links, clients",
         "flap, halves, period, 1s",
-        "slow, leader, cores, 1",
+        "cpu-throttle, leader, cores, 1",
         "restart, rolling, gap, 1s",
         "upgrade, rolling, gap, 1s",
         "restore, snapshot, age, 1s",
@@ -145,9 +145,9 @@ class FaultCatalogTest {
         "clock, scramble, within, 1m",
         "clock, monotonic-drift, drift, 1",
         "disk, slow-fsync, delay, 1s",
-        "disk, slow-state, delay, 1s",
+        "disk, slow-db-fsync, delay, 1s",
         "disk, throttled, writesPerSecond, 1",
-        "damage, flip-wal, bits, 1"
+        "corrupt-file, flip-wal, bits, 1"
     })
     void knowsTheParametersOfEachVariant(String fault, String variant, String parameter, String value) {
         assertThatCode(() -> catalog.check(plan(fault, variant, Map.of(parameter, value, "keepQuorum", "true"))))
@@ -179,7 +179,8 @@ class FaultCatalogTest {
         assertThat(repertoire.leftOut()).extracting(Repertoire.LeftOut::variant).contains("halves");
         assertThat(repertoire.leftOutInWords())
                 .contains("partition, flap: this network has no drop; take --env docker")
-                .anyMatch(sentence -> sentence.startsWith("disk, damage, power: it needs control of disks, which"));
+                .anyMatch(
+                        sentence -> sentence.startsWith("disk, corrupt-file, power: it needs control of disks, which"));
     }
 
     @Test
@@ -232,7 +233,7 @@ class FaultCatalogTest {
         assertThatThrownBy(() -> catalog.check(unknown, controls))
                 .hasMessageStartingWith("variant (twice) of fault kill is not known; take one of one,");
         assertThatThrownBy(() -> catalog.check(refused, controls))
-                .hasMessage("fault partition:one does not work here: this network has no drop; take --env docker");
+                .hasMessage("fault partition@one does not work here: this network has no drop; take --env docker");
         catalog.check(plan("kill", "one"), controls);
     }
 

@@ -63,7 +63,7 @@ class PartitionTest {
         cluster.lead(cluster.node(4));
 
         assertThat(fault(Shape.LEADER, cluster).impact().targets()).containsExactly(cluster.node(4));
-        assertThat(fault(Shape.MAJORITYS_LEADER, cluster).impact().targets())
+        assertThat(fault(Shape.LEADER_IN_MINORITY, cluster).impact().targets())
                 .hasSize(2)
                 .contains(cluster.node(4));
     }

@@ -30,9 +30,9 @@ class ShapeTest {
         "LEADER, 3, 1 | 2 3",
         "LEADER, 5, 1 | 2 3 4 5",
         "LEADER, 7, 1 | 2 3 4 5 6 7",
-        "MAJORITYS_LEADER, 3, 1 | 2 3",
-        "MAJORITYS_LEADER, 5, 1 2 | 3 4 5",
-        "MAJORITYS_LEADER, 7, 1 2 3 | 4 5 6 7",
+        "LEADER_IN_MINORITY, 3, 1 | 2 3",
+        "LEADER_IN_MINORITY, 5, 1 2 | 3 4 5",
+        "LEADER_IN_MINORITY, 7, 1 2 3 | 4 5 6 7",
         "MINORITY_THIRD, 3, 1 | 2 3",
         "MINORITY_THIRD, 5, 1 | 2 3 4 5",
         "MINORITY_THIRD, 7, 1 2 | 3 4 5 6 7",
@@ -62,12 +62,12 @@ class ShapeTest {
         "ONE_WAY_IN, 3, 2 3 | 1",
         "ONE_WAY_IN, 5, 3 4 5 | 1 2",
         "ONE_WAY_IN, 7, 4 5 6 7 | 1 2 3",
-        "DEAF_LEADER, 3, 2 3 | 1",
-        "DEAF_LEADER, 5, 2 3 4 5 | 1",
-        "DEAF_LEADER, 7, 2 3 4 5 6 7 | 1",
-        "MUTE_LEADER, 3, 1 | 2 3",
-        "MUTE_LEADER, 5, 1 | 2 3 4 5",
-        "MUTE_LEADER, 7, 1 | 2 3 4 5 6 7",
+        "LEADER_DROP_INBOUND, 3, 2 3 | 1",
+        "LEADER_DROP_INBOUND, 5, 2 3 4 5 | 1",
+        "LEADER_DROP_INBOUND, 7, 2 3 4 5 6 7 | 1",
+        "LEADER_DROP_OUTBOUND, 3, 1 | 2 3",
+        "LEADER_DROP_OUTBOUND, 5, 1 | 2 3 4 5",
+        "LEADER_DROP_OUTBOUND, 7, 1 | 2 3 4 5 6 7",
     })
     void cutsOneDirection(Shape shape, int size, String senders) {
         assertThat(shape.cut(nodes(size)).links()).isEqualTo(Cut.oneWay(side(senders, 0), side(senders, 1)));
@@ -130,7 +130,11 @@ class ShapeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"HALVES, 5, 'n1,n2 | n3,n4,n5'", "DEAF_LEADER, 3, 'n2,n3 ↛ n1'", "BRIDGE, 3, 'n2 | n3, n1 sees both'"})
+    @CsvSource({
+        "HALVES, 5, 'n1,n2 | n3,n4,n5'",
+        "LEADER_DROP_INBOUND, 3, 'n2,n3 ↛ n1'",
+        "BRIDGE, 3, 'n2 | n3, n1 sees both'"
+    })
     void saysInWordsWhatIsCut(Shape shape, int size, String words) {
         assertThat(shape.cut(nodes(size)).words()).isEqualTo(words);
     }

@@ -56,7 +56,7 @@ class AimingTest {
         List<PlannedFault> next = round(aiming, 2);
 
         catalog.check(new Plan(next), cluster.allControls());
-        assertThat(labels(next)).contains("partition:mute-leader", "partition:majoritys-leader");
+        assertThat(labels(next)).contains("partition:leader-drop-outbound", "partition:leader-in-minority");
     }
 
     private static List<String> labels(List<PlannedFault> faults) {
@@ -70,9 +70,9 @@ class AimingTest {
         catalog.check(new Plan(round), cluster.allControls());
         assertThat(round)
                 .extracting(PlannedFault::label)
-                .containsOnlyOnce("pause:leader", "kill:leader", "partition:one")
-                .doesNotContain("kill:all", "partition:majoritys-leader")
-                .endsWith("power:all");
+                .containsOnlyOnce("pause@leader", "kill@leader", "partition@one")
+                .doesNotContain("kill@all", "partition:leader-in-minority")
+                .endsWith("power@all");
     }
 
     @Test
@@ -80,18 +80,18 @@ class AimingTest {
         Aiming aiming = new Aiming(catalog, cluster.controls(), RUN, 1);
 
         assertThat(aiming.leftOutInWords()).singleElement().asString().startsWith("disk, power: ");
-        assertThat(round(aiming, 5)).extracting(PlannedFault::label).endsWith("kill:all");
+        assertThat(round(aiming, 5)).extracting(PlannedFault::label).endsWith("kill@all");
     }
 
     @Test
     void aNodeThatStartsSlowlyDoesNotCostThePowerFailure() {
         Aiming aiming = new Aiming(catalog, cluster.allControls(), RUN, 1);
 
-        assertThat(labels(round(aiming, 5))).contains("kill:leader");
+        assertThat(labels(round(aiming, 5))).contains("kill@leader");
         Duration latest = aiming.waitsUntil(RUN).plusSeconds(1);
         assertThat(aiming.next(() -> latest, Shown.ALL).faults())
                 .extracting(PlannedFault::label)
-                .endsWith("power:all");
+                .endsWith("power@all");
     }
 
     @Test
@@ -100,7 +100,7 @@ class AimingTest {
         round(aiming, 4);
         Duration afterOthers = aiming.waitsUntil(Duration.ZERO);
 
-        assertThat(labels(round(aiming, 1))).contains("kill:leader");
+        assertThat(labels(round(aiming, 1))).contains("kill@leader");
         assertThat(aiming.waitsUntil(Duration.ZERO)).isGreaterThan(afterOthers);
     }
 
@@ -118,7 +118,7 @@ class AimingTest {
                         .next(() -> RUN.minusSeconds(3), Shown.ALL)
                         .faults())
                 .extracting(PlannedFault::label)
-                .endsWith("power:all");
+                .endsWith("power@all");
     }
 
     @ParameterizedTest
@@ -126,7 +126,7 @@ class AimingTest {
     void aShortRunBeginsWithADeposedLeader(long seed) {
         Aiming aiming = new Aiming(catalog, cluster.allControls(), Duration.ofSeconds(12), seed);
 
-        assertThat(labels(round(aiming, 1))).containsExactly("packet:delay", "partition:leader");
+        assertThat(labels(round(aiming, 1))).containsExactly("packet:delay", "partition@leader");
     }
 
     @Test
@@ -152,7 +152,7 @@ class AimingTest {
                 .faults()
                 .get(3);
 
-        assertThat(again.label()).isEqualTo("pause:leader");
+        assertThat(again.label()).isEqualTo("pause@leader");
         assertThat(again.hold()).isEqualTo(first.hold().multipliedBy(2));
     }
 

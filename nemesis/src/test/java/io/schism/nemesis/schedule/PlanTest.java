@@ -37,7 +37,7 @@ class PlanTest {
         planned.put("at", "3s");
         planned.put("hold", "250ms");
         planned.put("time", 0);
-        planned.put("name", "kill:one");
+        planned.put("name", "kill@one");
         planned.put("parameters", Map.of("keepQuorum", true));
 
         Plan plan = Plan.fromMaps(List.of(begun, planned));

@@ -36,7 +36,7 @@ class ScheduleTest {
         Plan plan = Schedule.plan(THREE, NIGHTLY, 42);
 
         assertThat(plan.faults().stream().map(PlannedFault::label).toList())
-                .containsExactly("clock:bump", "partition:one", "kill:one", "partition:leader");
+                .containsExactly("clock:bump", "partition@one", "kill@one", "partition@leader");
         assertThat(plan.faults().get(0).seed()).isEqualTo(-5843495416241995736L);
     }
 

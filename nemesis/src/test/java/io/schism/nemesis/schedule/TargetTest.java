@@ -54,8 +54,8 @@ class TargetTest {
 
     @Test
     void drawsTheSameFromTheSameSeed() {
-        assertThat(Target.NIL.draw(nodes(9), Optional::empty, new Random(4)))
-                .isEqualTo(Target.NIL.draw(nodes(9), Optional::empty, new Random(4)));
+        assertThat(Target.RANDOM.draw(nodes(9), Optional::empty, new Random(4)))
+                .isEqualTo(Target.RANDOM.draw(nodes(9), Optional::empty, new Random(4)));
     }
 
     @Test
@@ -68,7 +68,7 @@ class TargetTest {
     void listsTheKnownOnes() {
         assertThatThrownBy(() -> Target.parse("primary"))
                 .hasMessage(
-                        "target (primary) is not known; take one of one, follower, leader, minority, nil, majority, all");
+                        "target (primary) is not known; take one of one, follower, leader, minority, random, majority, all");
     }
 
     private static List<Node> nodes(int count) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class Situations {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     /** Faults that keep a process dead until they are healed. Other faults can take a node down without killing it. */
-    private static final Set<String> KILLS = Set.of("kill", "terminate", "power", "memory", "damage");
+    private static final Set<String> KILLS = Set.of("kill", "terminate", "power", "memory", "corrupt-file");
 
     private final RunRecord run;
     private final @Nullable Long snapshots;

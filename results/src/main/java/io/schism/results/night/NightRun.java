@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.util.StdConverter;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.nemesis.Coverage;
+import io.schism.nemesis.schedule.Aliases;
 import io.schism.results.cluster.Exposures;
 import io.schism.results.figures.AvailabilityFigures;
 import io.schism.results.figures.StatisticsFigures;
@@ -51,8 +52,7 @@ public record NightRun(
         Instant started,
         long milliseconds,
 
-        @JsonSerialize(nullsUsing = Failed.class) @JsonDeserialize(converter = VerdictOfWord.class) @Nullable
-        Verdict verdict,
+        @JsonSerialize(nullsUsing = Failed.class) @JsonDeserialize(converter = VerdictOfWord.class) @Nullable Verdict verdict,
 
         String reason,
         String anomaly,
@@ -91,11 +91,12 @@ public record NightRun(
     private static final String LEGACY_COVERAGE = "exposed to ";
 
     public NightRun {
-        faults = List.copyOf(faults);
-        arguments = List.copyOf(arguments);
+        place = Aliases.campaignTarget(place);
+        faults = faults.stream().map(Aliases::faults).toList();
+        arguments = Aliases.commandLine(arguments);
         Objects.requireNonNull(started, "started");
         figures = Map.copyOf(figures);
-        happened = List.copyOf(happened);
+        happened = happened.stream().map(Aliases::faults).toList();
         Objects.requireNonNull(explanation, "explanation");
     }
 

@@ -1,6 +1,8 @@
 package io.schism.results.store;
 
 import io.schism.checkers.history.Stalls;
+import io.schism.nemesis.schedule.Aliases;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.target.Link;
 import io.schism.results.FaultWindow;
 import java.nio.file.Path;
@@ -55,11 +57,12 @@ final class FaultLog {
         Told last = lines.get(lines.size() - 1);
         Told begun = events.get("begun");
         Told evidence = events.get("evidence");
+        FaultLabel label = new FaultLabel(last.fault, last.variant);
         return new FaultWindow(
                 last.id,
-                last.fault,
-                last.variant,
-                last.name,
+                label.fault(),
+                label.variant(),
+                last.name.contains(" ") ? last.name : Aliases.faults(last.name),
                 last.targets,
                 told(events.get("planned"), Told::at),
                 told(begun, Told::time),

@@ -103,7 +103,7 @@ public final class RunStore {
      * @throws RunStoreException when the directory holds neither {@code run.json} nor {@code history.jsonl}
      */
     public static RunDirectory open(Path path) {
-        RunDirectory run = new RunDirectory(path);
+        RunDirectory run = new RunDirectory(directoryOf(path));
         if (!isRun(run)) {
             throw new RunStoreException(path + " is not a run: it holds neither run.json nor history.jsonl");
         }
@@ -201,5 +201,12 @@ public final class RunStore {
             throw new RunStoreException("cannot read the runs directory", parent, e);
         }
         return directories;
+    }
+
+    /** Returns the run directory if the path is its {@code report.html}, and otherwise the path itself. */
+    public static Path directoryOf(Path path) {
+        Path parent = Objects.requireNonNullElse(path.getParent(), Path.of("."));
+        RunDirectory run = new RunDirectory(parent);
+        return path.endsWith(run.reportFile().getFileName()) && isRun(run) ? parent : path;
     }
 }

@@ -69,7 +69,7 @@ public record Trend(List<Point> points) {
      * One run, as {@code trend.json} has it. Times are in milliseconds; null means not measured. Immutable.
      *
      * @param id the run's id in its store
-     * @param group runs of one group can be compared: {@code register on raft (local)}
+     * @param group runs of one group can be compared: {@code register on ratis (local)}
      * @param started when it started
      * @param verdict its verdict, or null when it has none
      * @param okPerSecond operations that took effect, per second

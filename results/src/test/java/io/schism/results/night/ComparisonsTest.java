@@ -36,7 +36,7 @@ class ComparisonsTest {
         assertThat(comparisons.changes())
                 .singleElement()
                 .asString()
-                .startsWith("register on raft, local: throughput fell from ")
+                .startsWith("register on ratis, local: throughput fell from ")
                 .contains("in 5 earlier nights it was ");
     }
 
@@ -82,9 +82,9 @@ class ComparisonsTest {
         DoubleStream rates = IntStream.range(0, count).mapToDouble(i -> rate * (0.8 + 0.4 * random.nextDouble()));
         return rates.mapToObj(each -> new NightRun(
                         1,
-                        "raft, local",
+                        "ratis, local",
                         "register",
-                        List.of("kill:one"),
+                        List.of("kill@one"),
                         List.of("test"),
                         Instant.EPOCH,
                         30_000,
@@ -93,7 +93,7 @@ class ComparisonsTest {
                         "",
                         "",
                         Map.of(NightRun.RATE, each),
-                        List.of("kill:one"),
+                        List.of("kill@one"),
                         NightRun.Explanation.NONE))
                 .toList();
     }

@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** What {@code night.jsonl} holds; nights of older versions must stay readable. */
 class NightFolderTest {
     private static final String BROKEN = """
-            {"number":3,"place":"etcd 3.5.9, local","workload":"store","faults":["kill:one"],"verdict":"invalid",\
+            {"number":3,"place":"etcd 3.5.9, local","workload":"store","faults":["kill@one"],"verdict":"invalid",\
             "reason":"replay: a stale read","anomaly":"replay: stale-read","started":"2026-12-20T21:03:04.005Z",\
             "milliseconds":61500,"directory":"runs/store-1","figures":{"okPerSecond":420.5,"outageMs":7},\
-            "happened":["kill:one"],"explanation":{"cause":"n1 led on","bug":"stale","why":"it fits","mend":"read on"},\
+            "happened":["kill@one"],"explanation":{"cause":"n1 led on","bug":"stale","why":"it fits","mend":"read on"},\
             "arguments":["test","--seed","3"]}
             """;
     private static final String FAILED = """
-            {"number":4,"place":"raft, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
+            {"number":4,"place":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
             "anomaly":"","started":"2026-12-20T21:04:05Z","milliseconds":9,"directory":"","figures":{},"happened":[],\
             "explanation":{"cause":"","bug":"","why":"","mend":""},"arguments":[]}
             """;
@@ -48,7 +48,7 @@ class NightFolderTest {
                 3,
                 "etcd 3.5.9, local",
                 "store",
-                List.of("kill:one"),
+                List.of("kill@one"),
                 List.of("test", "--seed", "3"),
                 Instant.parse("2026-12-20T21:03:04.005Z"),
                 61_500,
@@ -57,7 +57,7 @@ class NightFolderTest {
                 "replay: stale-read",
                 "runs/store-1",
                 Map.of("okPerSecond", 420.5, "outageMs", 7.0),
-                List.of("kill:one"),
+                List.of("kill@one"),
                 new NightRun.Explanation("n1 led on", "stale", "it fits", "read on"));
         assertThat(runs).hasSize(2).startsWith(broken);
         assertThat(broken.took()).isEqualTo(Duration.ofMillis(61_500));

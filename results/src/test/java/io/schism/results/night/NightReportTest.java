@@ -34,10 +34,10 @@ class NightReportTest {
 
     @Test
     void runsThatBrokeTheSamePromiseAreOneKindWithTheSimplestRun() {
-        add("store", Verdict.INVALID, STALE, "kill:one", "pause:one");
-        add("store", Verdict.INVALID, STALE, "partition:leader");
-        add("store", Verdict.INVALID, "replay: lost-write", "power:all");
-        add("store", Verdict.VALID, "", "pause:all");
+        add("store", Verdict.INVALID, STALE, "kill@one", "pause@one");
+        add("store", Verdict.INVALID, STALE, "partition@leader");
+        add("store", Verdict.INVALID, "replay: lost-write", "power@all");
+        add("store", Verdict.VALID, "", "pause@all");
 
         NightReport report = report();
 
@@ -46,15 +46,15 @@ class NightReportTest {
         assertThat(report.html())
                 .containsOnlyOnce("store on etcd, local: stale-read")
                 .contains("2 of 4 runs")
-                .contains("--faults partition:leader");
+                .contains("--faults partition@leader");
     }
 
     @Test
     void oneBrokenPromiseIsOneKindWhateverWorkloadShowedIt() {
         String lost = "linearizable: nonlinearizable";
-        add("register", Verdict.INVALID, lost, "kill:one", "pause:one");
-        add("versioned-register", Verdict.INVALID, lost, "kill:one");
-        add("store", Verdict.VALID, "", "kill:one");
+        add("register", Verdict.INVALID, lost, "kill@one", "pause@one");
+        add("versioned-register", Verdict.INVALID, lost, "kill@one");
+        add("store", Verdict.VALID, "", "kill@one");
 
         assertThat(report().reason()).startsWith("1 kind of failure in 3 runs");
         assertThat(report().html())
@@ -65,8 +65,8 @@ class NightReportTest {
     @Test
     void knowsWhatAnEarlierNightHasSeen() {
         NightFolder before = NightFolder.of(runs, LocalDate.of(2026, 12, 14));
-        add(before, 1, "store", Verdict.INVALID, STALE, List.of("kill:one"));
-        add("store", Verdict.INVALID, STALE, "kill:one");
+        add(before, 1, "store", Verdict.INVALID, STALE, List.of("kill@one"));
+        add("store", Verdict.INVALID, STALE, "kill@one");
 
         assertThat(report().reason()).contains("0 new tonight");
         assertThat(report().html()).contains("first seen in the night of 2026-12-14");
@@ -75,7 +75,7 @@ class NightReportTest {
     @Test
     void saysWhatAGreenNightIsWorth() {
         for (int i = 0; i < 412; i++) {
-            add("register", Verdict.VALID, "", "kill:one");
+            add("register", Verdict.VALID, "", "kill@one");
         }
 
         assertThat(report().verdict()).isEqualTo(Verdict.VALID);
@@ -84,8 +84,8 @@ class NightReportTest {
 
     @Test
     void addsUpWhatTheRunsWereExposedTo() {
-        add("register", Verdict.VALID, "", "kill:one");
-        add("register", Verdict.VALID, "", "kill:one");
+        add("register", Verdict.VALID, "", "kill@one");
+        add("register", Verdict.VALID, "", "kill@one");
 
         assertThat(report().html())
                 .contains("<td>leader changes</td><td class=\"number\">3</td><td class=\"number\">2</td>")
@@ -100,7 +100,7 @@ class NightReportTest {
 
     @Test
     void aLimitThatIsExceededFailsTheNightThoughNoPromiseWasBroken() {
-        add("register", Verdict.VALID, "limit: p99", "kill:one");
+        add("register", Verdict.VALID, "limit: p99", "kill@one");
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
         assertThat(report().html()).contains("register on etcd, local: p99");
@@ -109,8 +109,8 @@ class NightReportTest {
 
     @Test
     void aRunWithoutAVerdictIsNeverAPass() {
-        add("register", Verdict.VALID, "", "kill:one");
-        add("register", null, "", "kill:one");
+        add("register", Verdict.VALID, "", "kill@one");
+        add("register", null, "", "kill@one");
 
         assertThat(report().verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(report().reason()).contains("1 run could not be decided");
@@ -120,8 +120,8 @@ class NightReportTest {
     @Test
     void aRunWithoutADecisionMayHaveBeenAFailure() {
         for (int i = 0; i < 10; i++) {
-            add("register", Verdict.VALID, "", "kill:one");
-            add("set", i < 1 ? Verdict.VALID : Verdict.UNKNOWN, "", "kill:one");
+            add("register", Verdict.VALID, "", "kill@one");
+            add("set", i < 1 ? Verdict.VALID : Verdict.UNKNOWN, "", "kill@one");
         }
 
         // By hand: 0.05 = (1 - p)^10, and 0.05 = 1 - p^10
@@ -132,9 +132,9 @@ class NightReportTest {
 
     @Test
     void repeatsAFailureUntilItHasPassed() {
-        NightRun failed = run(1, "store", Verdict.INVALID, STALE, List.of("kill:one"), "because");
-        NightRun undecided = run(1, "store", Verdict.UNKNOWN, "", List.of("kill:one"), "because");
-        NightRun passed = run(1, "store", Verdict.VALID, "", List.of("kill:one"), "because");
+        NightRun failed = run(1, "store", Verdict.INVALID, STALE, List.of("kill@one"), "because");
+        NightRun undecided = run(1, "store", Verdict.UNKNOWN, "", List.of("kill@one"), "because");
+        NightRun passed = run(1, "store", Verdict.VALID, "", List.of("kill@one"), "because");
 
         assertThat(stillOpen(failed, undecided)).containsExactly(failed);
         assertThat(stillOpen(failed, passed)).isEmpty();
@@ -150,8 +150,8 @@ class NightReportTest {
 
     @Test
     void aKnownBugIsNamedAndRedUntilItIsAccepted() throws IOException {
-        add("register", Verdict.VALID, "", "kill:one");
-        NightRun known = run(2, "register", Verdict.INVALID, STALE, List.of("kill:one"), "7 was overwritten");
+        add("register", Verdict.VALID, "", "kill@one");
+        NightRun known = run(2, "register", Verdict.INVALID, STALE, List.of("kill@one"), "7 was overwritten");
         night.add(
                 explained(known, new NightRun.Explanation("n3 was cut off.", "old-reads", "it fits", "leave it out")));
         Path picture = night.path().resolve(known.directory()).resolve("picture.svg");
@@ -174,9 +174,9 @@ class NightReportTest {
 
     @Test
     void whatIsNewStaysRedBesideAnAcceptedBugOfTheSameKind() {
-        NightRun known = run(1, "register", Verdict.INVALID, STALE, List.of("kill:one"), "because");
+        NightRun known = run(1, "register", Verdict.INVALID, STALE, List.of("kill@one"), "because");
         night.add(explained(known, new NightRun.Explanation("", "old-reads", "it fits", "leave it out")));
-        add("register", Verdict.INVALID, STALE, "kill:one");
+        add("register", Verdict.INVALID, STALE, "kill@one");
 
         NightReport accepting = report(Optional.empty(), "old-reads");
 
@@ -205,7 +205,7 @@ class NightReportTest {
 
     @Test
     void whatIsMissingIsNeverAPass() {
-        add("register", Verdict.VALID, "", "kill:one");
+        add("register", Verdict.VALID, "", "kill@one");
 
         NightReport report = report(Optional.of("the night was stopped"));
 
@@ -216,7 +216,7 @@ class NightReportTest {
 
     @Test
     void theCanaryDoesNotLookLikeAFailure() {
-        add("register", Verdict.VALID, "", "kill:one");
+        add("register", Verdict.VALID, "", "kill@one");
 
         assertThat(report().html())
                 .contains("<span class=\"chip valid\">found</span>")
@@ -226,14 +226,14 @@ class NightReportTest {
 
     @Test
     void whatASystemSaysIsEscaped() {
-        night.add(run(1, "store", Verdict.INVALID, STALE, List.of("kill:one"), "<script>alert(1)</script>"));
+        night.add(run(1, "store", Verdict.INVALID, STALE, List.of("kill@one"), "<script>alert(1)</script>"));
 
         assertThat(report().html()).doesNotContain("<script>alert").contains("&lt;script&gt;alert");
     }
 
     @Test
     void showsTheStepsThatWereFoundForAKind() throws IOException {
-        add("store", Verdict.INVALID, STALE, "kill:one");
+        add("store", Verdict.INVALID, STALE, "kill@one");
         assertThat(report().toShrink()).hasSize(1);
         Path steps = night.path().resolve("runs/store/1/shrunk/steps.md");
         Files.createDirectories(steps.getParent());
@@ -247,8 +247,8 @@ class NightReportTest {
 
     @Test
     void metricsCountWhatHappened() {
-        add("store", Verdict.INVALID, STALE, "kill:one");
-        add("store", Verdict.VALID, "", "kill:one");
+        add("store", Verdict.INVALID, STALE, "kill@one");
+        add("store", Verdict.VALID, "", "kill@one");
 
         assertThat(NightFiles.prometheus(report()))
                 .contains(

@@ -26,7 +26,7 @@ class ClaimsTest {
     private static final Pattern EXTENT =
             Pattern.compile("The system broke a promise in (\\d+) of (\\d+) keys, first at (\\S+ s)\\.");
     private static final Pattern LOAD =
-            Pattern.compile("([\\d,]+) operations against 5 nodes of raft \\(local\\) in .*:"
+            Pattern.compile("([\\d,]+) operations against 5 nodes of ratis \\(local\\) in .*:"
                     + " ([\\d,]+) ok \\(.*?\\), [\\d,]+ failed(?: \\((?:([\\d,]+) precondition)?(?:, )?(?:([\\d,]+) unavailable)?\\))?"
                     + ", ([\\d,]+) indeterminate\\.");
 

@@ -21,11 +21,11 @@ class ConsoleSummaryTest {
         String text = ConsoleSummary.of(SampleRuns.invalid(900), "runs/register/x y", false);
 
         assertThat(text)
-                .startsWith("INVALID  register on raft, local, seed 42\n")
+                .startsWith("INVALID  register on ratis, local, seed 42\n")
                 .contains("cannot be\n        explained")
                 .containsPattern("\n        ✗ process \\d+ at n\\d +\\d+\\.\\d+ s +\\d+\\.\\d+ s  key \\S+: read → ")
                 .contains("\nreport  runs/register/x y/report.html\n")
-                .endsWith("./schism test --system raft --set read=default --seed 42\n")
+                .endsWith("./schism test --system ratis --set read=default --seed 42\n")
                 .doesNotContain("\u001b");
         assertThat(text.lines()).hasSizeLessThanOrEqualTo(24).allMatch(line -> line.length() <= 80);
     }

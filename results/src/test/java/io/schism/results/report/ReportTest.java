@@ -68,7 +68,7 @@ class ReportTest {
 
         assertThat(html)
                 .contains("cannot be explained")
-                .contains("./schism test --system raft --set read&#x3D;default --seed 42")
+                .contains("./schism test --system ratis --set read&#x3D;default --seed 42")
                 .contains("./schism check runs/register/latest");
     }
 

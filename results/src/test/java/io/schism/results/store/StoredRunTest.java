@@ -101,7 +101,7 @@ class StoredRunTest {
                         new FaultWindow(
                                 4,
                                 "partition",
-                                "deaf-leader",
+                                "leader-drop-inbound",
                                 "partition n1,n2 ↛ n3",
                                 List.of("n3"),
                                 4_094_000_000L,

@@ -86,7 +86,7 @@ public final class SetWorkload implements SessionWorkload {
                         "a cache that has received all changes is complete",
                         "If the node no longer has the changes that the cache needs, the client continues with the next ones",
                         "nothing about the system. This is a lesson: the mistake is in the client, and shows when a node has received a"
-                                + " snapshot (`raft`, with a small `snapshot-threshold`)",
+                                + " snapshot (`ratis`, with a small `snapshot-threshold`)",
                         "",
                         "");
         };

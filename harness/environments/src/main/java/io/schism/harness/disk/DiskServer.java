@@ -169,7 +169,7 @@ public final class DiskServer {
         return switch (kind) {
             case "full" -> new DiskImpairment.Full();
             case "slow-fsync" -> new DiskImpairment.SlowSync(Duration.ofMillis(number));
-            case "slow-state" -> new DiskImpairment.SlowState(Duration.ofMillis(number));
+            case "slow-db-fsync" -> new DiskImpairment.SlowState(Duration.ofMillis(number));
             case "hung" -> new DiskImpairment.Hung();
             case "throttled" -> new DiskImpairment.Throttled((int) number);
             case "read-only" -> new DiskImpairment.ReadOnly();

@@ -7,6 +7,7 @@ import io.schism.checkers.history.HistoryReader;
 import io.schism.checkers.history.RecordedHistory;
 import io.schism.harness.commands.console.UsageException;
 import io.schism.results.report.EvidencePage;
+import io.schism.results.store.RunStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,8 +32,9 @@ interface CheckSource {
         if (path.equals(INPUT)) {
             return new PlainFile(path, path, options);
         }
-        if (RecordedRun.at(path)) {
-            return RecordedRun.of(path, options);
+        Path directory = RunStore.directoryOf(path);
+        if (RecordedRun.at(directory)) {
+            return RecordedRun.of(directory, options);
         }
         Optional<CheckSource> report = EtcdReportFiles.at(path);
         if (report.isPresent()) {

@@ -91,7 +91,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
                 .orElse(checker);
     }
 
-    /** The system's own of this name, or else any. A system that is unknown here was given by {@code --with} or in JUnit. */
+    /** The system's own of this name, or else any. A system that is unknown here was given by {@code --plugin} or in JUnit. */
     private static Optional<SessionWorkload> workload(RunInfo info) {
         List<SessionWorkload> own = Systems.names().contains(info.system())
                 ? Systems.named(info.system()).workloads()

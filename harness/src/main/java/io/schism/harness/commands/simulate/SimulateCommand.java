@@ -38,14 +38,14 @@ public final class SimulateCommand extends Subcommand {
     /** Whose elections. */
     enum Elections {
         ETCD,
-        RAFT,
+        RATIS,
         PAPER
     }
 
     @Option(
             names = "--system",
             paramLabel = "NAME",
-            description = "etcd (default); raft: Apache Ratis; paper: Raft as in its paper.")
+            description = "etcd (default); ratis: Apache Ratis; paper: Raft as in its paper.")
     private Elections system = Elections.ETCD;
 
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes; 3 by default.")
@@ -173,7 +173,7 @@ public final class SimulateCommand extends Subcommand {
     private ClusterModel unadorned() {
         return switch (system) {
             case ETCD -> ClusterModel.etcd(nodes, heartbeat(), electionTimeout);
-            case RAFT -> ClusterModel.ratis(nodes, heartbeat(), electionTimeout);
+            case RATIS -> ClusterModel.ratis(nodes, heartbeat(), electionTimeout);
             case PAPER -> ClusterModel.paper(nodes, electionTimeout, electionTimeout.multipliedBy(2));
         };
     }
@@ -208,7 +208,7 @@ public final class SimulateCommand extends Subcommand {
         String name =
                 switch (system) {
                     case ETCD -> "etcd";
-                    case RAFT -> "Apache Ratis";
+                    case RATIS -> "Apache Ratis";
                     case PAPER -> "Raft as in its paper";
                 };
         return "Simulated, not measured: " + name + ", " + nodes + " nodes, " + waits + ", round trip "

@@ -70,11 +70,11 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--system",
             paramLabel = "NAME",
-            description = "etcd (default), raft (Apache Ratis), or your own (see --try).")
+            description = "etcd (default), ratis (Apache Ratis), or your own (see --try).")
     private String system = "etcd";
 
     @Option(
-            names = "--etcd-binary",
+            names = "--binary",
             paramLabel = "PATH",
             description =
                     "The etcd to measure: a path, a name, or a version such as 3.5 (see doctor); etcd by default.")
@@ -149,7 +149,7 @@ public final class TuneCommand extends Subcommand {
             names = "--lose",
             paramLabel = "HOW",
             description =
-                    "How leaders are lost: kill (default for etcd), cut (all their links), or pause (default for raft, whose"
+                    "How leaders are lost: kill (default for etcd), cut (all their links), or pause (default for ratis, whose"
                             + " nodes start slowly).")
     private @Nullable Way way;
 
@@ -165,7 +165,7 @@ public final class TuneCommand extends Subcommand {
             names = "--try",
             paramLabel = "NAME=LIST",
             description =
-                    "For a system of --with: measure each of these values of one of its settings, such as election-ms=500,1000,2000.")
+                    "For a system of --plugin: measure each of these values of one of its settings, such as election-ms=500,1000,2000.")
     private @Nullable String tried;
 
     @Option(
@@ -212,7 +212,7 @@ public final class TuneCommand extends Subcommand {
         if (conditions.own()) {
             if (check != null) {
                 throw new UsageException(
-                        "--check knows the settings of etcd and raft only; use --set or --try for " + system);
+                        "--check knows the settings of etcd and ratis only; use --set or --try for " + system);
             }
             if (objection.isPresent()) {
                 return refuse(Verdict.UNKNOWN, objection.get(), out);
@@ -364,7 +364,7 @@ public final class TuneCommand extends Subcommand {
         return Grid.exceededPauseLimit(conditions, harmless, how, seed)
                 .map(limit -> "No setting in the search range tolerates a pause of " + Timeouts.words(harmless)
                         + "; the limit is " + Timeouts.words(limit) + " (simulated)."
-                        + (conditions.system().equals("raft") && harmless.compareTo(RATIS_CLOSE_THRESHOLD) > 0
+                        + (conditions.system().equals("ratis") && harmless.compareTo(RATIS_CLOSE_THRESHOLD) > 0
                                 ? " By default, Apache Ratis also shuts down after a pause of more than 60 s."
                                 : "")
                         + log.flatMap(summary -> summary.longestPauseWithin(limit))

@@ -42,7 +42,7 @@ class TuneAnswerTest {
         assertThat(answer("etcd").text())
                 .contains("--heartbeat-interval=50 --election-timeout=500 --pre-vote=true")
                 .doesNotContain("raft.server");
-        assertThat(answer("raft").text())
+        assertThat(answer("ratis").text())
                 .contains("raft.server.rpc.timeout.min=100ms\n  raft.server.rpc.timeout.max=500ms\n"
                         + "  raft.server.leaderelection.leader.step-down.wait-time=500ms")
                 .doesNotContain("--heartbeat-interval");

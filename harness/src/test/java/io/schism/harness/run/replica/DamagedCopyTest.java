@@ -94,7 +94,7 @@ class DamagedCopyTest {
 
     @Test
     void convictsARaftNodeWhoseSnapshotWasChanged() throws Exception {
-        TestedSystem raft = Systems.named("raft").create();
+        TestedSystem raft = Systems.named("ratis").create();
         try (LocalEnvironment nodes = started(raft)) {
             write(raft, nodes, "key", WRITTEN);
             assertThat(judge(raft, nodes, "healthy").verdict()).isEqualTo(Verdict.VALID);

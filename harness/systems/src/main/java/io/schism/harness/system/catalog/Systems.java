@@ -4,6 +4,7 @@ import io.schism.harness.system.SystemType;
 import io.schism.harness.system.etcd.EtcdType;
 import io.schism.harness.system.maelstrom.MaelstromType;
 import io.schism.harness.system.raft.RaftType;
+import io.schism.nemesis.schedule.Aliases;
 import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.catalog.Workloads;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class Systems {
      */
     public static SystemType named(String name) {
         return all().stream()
-                .filter(type -> type.name().equals(name))
+                .filter(type -> type.name().equals(Aliases.resolve(Aliases.Kind.SYSTEM, name)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         "--system " + name + " is not known; it is one of " + String.join(", ", names())));

@@ -68,7 +68,7 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
         if (options.image().isPresent()) {
             if (program.isPresent()) {
                 throw new IllegalArgumentException("--image (" + options.image().get()
-                        + ") has an etcd of its own; leave --etcd-binary (" + program.get() + ") out");
+                        + ") has an etcd of its own; leave --binary (" + program.get() + ") out");
             }
             return options.image();
         }
@@ -103,7 +103,7 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
         String tool = version.atLeast(3, 6) ? "etcdutl" : "etcdctl";
         return "there is no " + tool + " beside " + program + " to restore with; "
                 + (version.atLeast(3, 6)
-                        ? "put that of the same release there, or take --etcd-binary " + version.major() + "."
+                        ? "put that of the same release there, or take --binary " + version.major() + "."
                                 + version.minor() + " from .ci/fetch-etcd " + version.major() + "." + version.minor()
                         : "install it (Debian: apt-get install etcd-client)");
     }

@@ -63,7 +63,7 @@ final class EtcdSnapshots implements SnapshotControl {
                                 .isEmpty())
                         .findFirst()
                         .map(release -> "only etcdutl can do that, and there is none beside " + release.program()
-                                + "; take --etcd-binary 3.5 or later from .ci/fetch-etcd"));
+                                + "; take --binary 3.5 or later from .ci/fetch-etcd"));
     }
 
     @Override

@@ -60,10 +60,10 @@ public final class EtcdType implements SystemType {
         return """
                 ### Which version is tested
 
-                - `--etcd-binary` takes a path, a name on the PATH, or a version. Without it, `etcd` on the PATH is tested.
+                - `--binary` takes a path, a name on the PATH, or a version. Without it, `etcd` on the PATH is tested.
                 - A version is looked up among those in `$SCHISM_ETCD_DIR`, or else in `~/.cache/schism/etcd`, each as
-                  `VERSION/etcd` with `etcdctl` and `etcdutl` beside it. `--etcd-binary 3.7` is the newest 3.7 there;
-                  `--etcd-binary 3.5.28+` is the newest 3.5 that is not older than 3.5.28.
+                  `VERSION/etcd` with `etcdctl` and `etcdutl` beside it. `--binary 3.7` is the newest 3.7 there;
+                  `--binary 3.5.28+` is the newest 3.5 that is not older than 3.5.28.
                 - `.ci/fetch-etcd 3.7` builds the newest 3.7 from its Go modules and puts it there; it needs Go and a minute or two.
                 - With `--env docker`, Schism builds an image of the same program, when it needs one or with `./schism images`.
                   `--image NAME` takes any image that has etcd, and needs no etcd on this machine. With neither a program nor
@@ -76,7 +76,7 @@ public final class EtcdType implements SystemType {
                 | `--pre-vote`, unless `--set pre-vote` says otherwise | off: a node that returns costs a second outage of 1–3 s | on | on | on |
                 | the fault `restore` uses | `etcdctl` | `etcdutl`, or else `etcdctl` | `etcdutl` | `etcdutl` |
                 | the fault `upgrade` turns back | no | no | to 3.5 | to 3.6 |
-                | the fault `damage` takes as the snapshot | `*.snap`, which holds the members | the same | the same | `db`, the data, which has no checksums: a damaged member may answer wrongly |
+                | the fault `corrupt-file` takes as the snapshot | `*.snap`, which holds the members | the same | the same | `db`, the data, which has no checksums: a damaged member may answer wrongly |
                 | tested with | 3.4.23 | 3.5.16, 3.5.36 | 3.6.17 | 3.7.4 |
 
                 ### With real API servers of Kubernetes
@@ -89,7 +89,7 @@ public final class EtcdType implements SystemType {
 
                 ```
                 curl -LO https://dl.k8s.io/release/v1.37.3/bin/linux/amd64/kube-apiserver && chmod +x kube-apiserver
-                ./schism test --system etcd --etcd-binary 3.7 --nodes 3 --workload kubernetes --set api-server=./kube-apiserver
+                ./schism test --system etcd --binary 3.7 --nodes 3 --workload kubernetes --set api-server=./kube-apiserver
                 ```
 
                 - etcd must be 3.5.13 or later, without TLS.
@@ -122,7 +122,7 @@ public final class EtcdType implements SystemType {
         }
         if (version.compareTo(FIRST_FOR_API_SERVERS) < 0) {
             throw new IllegalArgumentException("--set api-server needs etcd " + FIRST_FOR_API_SERVERS.text()
-                    + " or later, not " + version.text() + "; name one with --etcd-binary");
+                    + " or later, not " + version.text() + "; name one with --binary");
         }
     }
 

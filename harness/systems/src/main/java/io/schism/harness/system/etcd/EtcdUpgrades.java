@@ -97,11 +97,11 @@ final class EtcdUpgrades implements UpgradeControl {
         }
         if (Math.abs(to.minor() - from.minor()) > 1) {
             return Optional.of("etcd changes by one minor version at a time, and " + to.text() + " is further from "
-                    + from.text() + "; begin with another --etcd-binary");
+                    + from.text() + "; begin with another --binary");
         }
         return to.minor() < from.minor() && !from.atLeast(3, 6)
                 ? Optional.of("etcd " + from.text() + " cannot be turned back to " + to.text()
-                        + ", which is possible from 3.6 on; swap them with --etcd-binary")
+                        + ", which is possible from 3.6 on; swap them with --binary")
                 : Optional.empty();
     }
 

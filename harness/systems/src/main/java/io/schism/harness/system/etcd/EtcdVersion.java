@@ -41,8 +41,7 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
             throw new EnvironmentException(e.getMessage() + "; is it etcd?", e);
         } catch (IOException e) {
             throw new EnvironmentException(
-                    binary + " cannot be run; install etcd (Debian: apt-get install etcd-server) or give --etcd-binary",
-                    e);
+                    binary + " cannot be run; install etcd (Debian: apt-get install etcd-server) or give --binary", e);
         }
         return parse(binary, printed);
     }

@@ -84,7 +84,7 @@ final class MaelstromSystem implements TestedSystem {
     public void prepare(Path runDirectory) {
         String program = program()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "--system maelstrom tests your own program; name it, such as --node ./my_node.py"));
+                        "--system maelstrom tests your own program; name it, such as --binary ./my_node.py"));
         Path file = Path.of(program);
         if (program.contains("/") && Files.isRegularFile(file)) {
             Scripts.refusal(file).ifPresent(why -> {

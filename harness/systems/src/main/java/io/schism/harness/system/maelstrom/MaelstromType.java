@@ -64,7 +64,7 @@ public final class MaelstromType implements SystemType {
     public String summary() {
         return "Your own nodes, in any language: programs for the protocol of"
                 + " [Maelstrom](https://github.com/jepsen-io/maelstrom), which read and write one JSON message a line."
-                + " `--node` names the program. See [the guide](../maelstrom.md).";
+                + " `--binary` names the program. See [the guide](../maelstrom.md).";
     }
 
     @Override
@@ -153,7 +153,7 @@ public final class MaelstromType implements SystemType {
 
     @Override
     public List<Finding> findings(Optional<String> program) {
-        return List.of(new Finding(name(), true, "your own nodes; name the program with --node"));
+        return List.of(new Finding(name(), true, "your own nodes; name the program with --binary"));
     }
 
     @Override

@@ -45,7 +45,7 @@ final class Scripts {
         String first = begin.lines().findFirst().orElse("");
         if (!first.startsWith("#!")) {
             return Optional.of(file + " is a text that does not say what runs it; let its first line be such as"
-                    + " #!/usr/bin/env python3, or name the interpreter: --node python3 --arg " + file);
+                    + " #!/usr/bin/env python3, or name the interpreter: --binary python3 --arg " + file);
         }
         if (begin.startsWith(first + "\r")) {
             return Optional.of(file + " has Windows line ends, so its interpreter is not found; remove them with"

@@ -26,11 +26,11 @@ final class RaftMaintenance implements AdminControl {
         return switch (action) {
             case COMPACT ->
                 Optional.of(
-                        "raft keeps no past versions of its keys that could be forgotten; take maintenance:snapshot,"
+                        "ratis keeps no past versions of its keys that could be forgotten; take maintenance:snapshot,"
                                 + " which cuts its log, or another system");
             case DEFRAGMENT ->
                 Optional.of(
-                        "raft has no data file that could be rewritten; take maintenance:snapshot, or another system");
+                        "ratis has no data file that could be rewritten; take maintenance:snapshot, or another system");
             case SNAPSHOT -> Optional.empty();
         };
     }

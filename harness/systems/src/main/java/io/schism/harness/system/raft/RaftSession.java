@@ -68,7 +68,7 @@ final class RaftSession {
         public StoreAnswer answer(StoreRequest request) {
             if (!applies(request, true)) {
                 throw new StoreException(
-                        Kind.INVALID_REQUEST, "raft cannot " + request.f() + " " + request.json(), null);
+                        Kind.INVALID_REQUEST, "ratis cannot " + request.f() + " " + request.json(), null);
             }
             try {
                 return NodeCall.ask(channel, request);

@@ -2,6 +2,7 @@ package io.schism.harness.system.raft;
 
 import io.schism.harness.system.Settings;
 import io.schism.harness.system.raft.node.NodeOptions.Read;
+import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.Parameter;
 import java.time.Duration;
 import java.util.List;
@@ -43,9 +44,9 @@ final class RaftSettings {
             Flush.SAFE,
             "With `unsafe`, entries are acknowledged before they are on disk (a setting of Ratis).");
     static final Parameter<Beginning> BEGINNING = Parameter.choice(
-            "beginning",
+            "bootstrap",
             Beginning.COMMON,
-            "Whether all nodes begin with the same first entry. With `own`, as Ratis does it, a deposed first leader can"
+            "Whether all nodes begin with the same first entry. With `per-node`, as Ratis does it, a deposed first leader can"
                     + " disagree with all later ones for ever.");
     static final Parameter<Append> APPEND = Parameter.choice(
             "append",
@@ -56,7 +57,7 @@ final class RaftSettings {
     static final Parameter<Clients> CLIENT = Parameter.choice(
             "client",
             Clients.PINNED,
-            "With `repeating`, a client sends a write once more when no answer comes in time, as many clients do. A lesson:"
+            "With `retrying`, a client sends a write once more when no answer comes in time, as many clients do. A lesson:"
                     + " the first one may have arrived.");
 
     static final List<Parameter<?>> ALL = List.of(
@@ -80,7 +81,7 @@ final class RaftSettings {
 
     enum Beginning {
         COMMON,
-        OWN
+        PER_NODE
     }
 
     enum Append {
@@ -90,7 +91,7 @@ final class RaftSettings {
 
     enum Clients {
         PINNED,
-        REPEATING
+        RETRYING
     }
 
     /**
@@ -99,7 +100,7 @@ final class RaftSettings {
      * @throws IllegalArgumentException for an unknown key, a value that is not allowed, or two values that do not go together
      */
     static Settings of(Map<String, String> given) {
-        Settings settings = Settings.of(ALL, given);
+        Settings settings = Settings.of(ALL, Aliases.settings("ratis", given));
         if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(2)) <= 0) {
             throw new IllegalArgumentException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
                     + " must be more than twice the heartbeat (" + settings.text(HEARTBEAT)

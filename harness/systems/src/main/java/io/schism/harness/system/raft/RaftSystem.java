@@ -76,7 +76,7 @@ final class RaftSystem implements TestedSystem {
 
     @Override
     public String name() {
-        return "raft";
+        return "ratis";
     }
 
     @Override
@@ -229,7 +229,7 @@ final class RaftSystem implements TestedSystem {
     public Session session(InetSocketAddress address, Duration deadline) {
         return RaftSession.over(
                 PinnedChannel.open(address, deadline, PinnedChannel::transportError),
-                settings.get(RaftSettings.CLIENT) == RaftSettings.Clients.REPEATING);
+                settings.get(RaftSettings.CLIENT) == RaftSettings.Clients.RETRYING);
     }
 
     /** Finds the node that more than half of all nodes take for their leader; only a leader can change anything. */

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 public final class RaftType implements SystemType {
     @Override
     public String name() {
-        return "raft";
+        return "ratis";
     }
 
     @Override
@@ -35,11 +35,11 @@ public final class RaftType implements SystemType {
                 Schism found them. `./schism bugs NAME` shows those that have a name here.
 
                 - A leader that stops hearing its followers can answer a linearizable read with an old value
-                  (`ratis-linearizable-reads`). So a run of `raft` is now and then rightly *invalid*. `--set read=logged` does not
+                  (`ratis-linearizable-reads`). So a run of `ratis` is now and then rightly *invalid*. `--set read=logged` does not
                   have this bug.
                 - Composed appends can lose entries (`ratis-composed-appends`). They are off unless `--set append=composed`.
                 - Nodes that begin with first entries of their own can disagree for ever. They begin with a common one unless
-                  `--set beginning=own`.
+                  `--set bootstrap=per-node`.
                 """;
     }
 
@@ -53,7 +53,7 @@ public final class RaftType implements SystemType {
         String version = String.valueOf(create().description().get("version"));
         return program.equals(version)
                 ? Optional.empty()
-                : Optional.of("there is no raft " + program + "; the only version is " + version
+                : Optional.of("there is no ratis " + program + "; the only version is " + version
                         + " (Apache Ratis), which comes with Schism");
     }
 

@@ -28,17 +28,17 @@ import java.util.Set;
 /**
  * Prints how long faults take from the decision to the effect on five containers of etcd that nobody uses, the first time apart from the
  * others. Started by hand, after {@code mvn -Dquick test-compile} and {@code mvn dependency:build-classpath}, with the harness' test class
- * path; arguments are faults, such as {@code pause:one}.
+ * path; arguments are faults, such as {@code pause@one}.
  */
 final class FaultLatency {
     private static final int TIMES = 10;
     private static final List<String> USUAL = List.of(
             "partition:halves",
             "partition:majorities-ring",
-            "pause:one",
-            "pause:all",
-            "freeze:one",
-            "kill:one",
+            "pause@one",
+            "pause@all",
+            "freeze@one",
+            "kill@one",
             "clock:bump",
             "clock:drift",
             "clock:scramble",
@@ -76,7 +76,7 @@ final class FaultLatency {
     }
 
     private static void measure(String label, Controls controls, PrintStream out) {
-        String[] words = label.split(":");
+        String[] words = label.split("[:@]");
         double[] injected = new double[TIMES];
         double[] healed = new double[TIMES];
         for (int i = 0; i < TIMES; i++) {

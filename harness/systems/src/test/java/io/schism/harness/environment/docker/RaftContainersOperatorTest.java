@@ -16,7 +16,7 @@ class RaftContainersOperatorTest extends OperatorContract {
     @Override
     protected TestedSystem system() {
         Needs.containers();
-        return Systems.named("raft").create();
+        return Systems.named("ratis").create();
     }
 
     @Override

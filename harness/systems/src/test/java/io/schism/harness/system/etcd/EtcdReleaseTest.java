@@ -58,6 +58,6 @@ class EtcdReleaseTest {
 
         assertThatThrownBy(() -> EtcdRelease.image(both, program -> true, REGISTRY))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContainingAll("mine:1", "--etcd-binary (3.5)");
+                .hasMessageContainingAll("mine:1", "--binary (3.5)");
     }
 }
