@@ -42,12 +42,12 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
 
     /** Returns the attempts that were sent to a node, in order of completion. */
     static List<Attempt> in(History history) {
-        long end =
-                history.operations().stream().mapToLong(Operation::time).max().orElse(0);
+        long end = -1;
         List<Attempt> attempts = new ArrayList<>();
-        List<Attempt> open = new ArrayList<>();
+        List<Operation> open = new ArrayList<>();
         for (int i = 0; i < history.size(); i++) {
             Operation operation = history.get(i);
+            end = Math.max(end, operation.time());
             if (!operation.ofClient() || operation.unasked()) {
                 continue;
             }
@@ -56,10 +56,12 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
                 attempts.add(
                         new Attempt(pair == History.NONE ? operation : history.get(pair), operation, operation.time()));
             } else if (pair == History.NONE) {
-                open.add(new Attempt(operation, null, end));
+                open.add(operation);
             }
         }
-        attempts.addAll(open);
+        for (Operation invocation : open) {
+            attempts.add(new Attempt(invocation, null, end));
+        }
         return attempts;
     }
 

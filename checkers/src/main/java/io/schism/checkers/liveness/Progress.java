@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Applies the rule of {@link Liveness} to one history. Each finding is the reason for a verdict. */
+/** Applies the rule of {@link Liveness} to one history. Each finding is the reason for a verdict. Not thread-safe. */
 final class Progress {
     private static final Duration RECOVERY = Duration.ofSeconds(2);
 
@@ -42,18 +43,35 @@ final class Progress {
     private final List<Attempt> attempts;
     private final Map<String, List<Attempt>> byKind = new TreeMap<>();
     private final boolean timed;
-    private final Timeline timeline;
-    private final Intervals faulty;
-    private final Intervals recovering;
+    private final History history;
+
+    // Built on first use: they need sorting, and a history in which everything succeeds never needs them.
+    private @Nullable Timeline timeline;
+    private @Nullable Intervals recovering;
 
     Progress(History history) {
+        this.history = history;
         attempts = Attempt.in(history);
-        attempts.forEach(attempt -> byKind.computeIfAbsent(attempt.kind(), kind -> new ArrayList<>())
-                .add(attempt));
-        timed = attempts.stream().allMatch(attempt -> attempt.start() >= 0 && attempt.end() >= 0);
-        timeline = new Timeline(history, attempts);
-        faulty = timeline.excused(Duration.ZERO, Duration.ZERO);
-        recovering = timeline.excused(RESTART, RECOVERY);
+        boolean allTimed = true;
+        for (Attempt attempt : attempts) {
+            byKind.computeIfAbsent(attempt.kind(), kind -> new ArrayList<>()).add(attempt);
+            allTimed &= attempt.start() >= 0 && attempt.end() >= 0;
+        }
+        timed = allTimed;
+    }
+
+    private Timeline timeline() {
+        if (timeline == null) {
+            timeline = new Timeline(history, attempts);
+        }
+        return timeline;
+    }
+
+    private Intervals recovering() {
+        if (recovering == null) {
+            recovering = timeline().excused(RESTART, RECOVERY);
+        }
+        return recovering;
     }
 
     boolean timed() {
@@ -84,17 +102,18 @@ final class Progress {
     /** Returns whether a kind was tried so often that its lack of a success is no chance. */
     private boolean triedEnough(List<Attempt> ofKind) {
         List<Attempt> calm = ofKind.stream()
-                .filter(attempt -> !recovering.contains(attempt.start()))
+                .filter(attempt -> !recovering().contains(attempt.start()))
                 .toList();
         return conclusive(calm)
                 && (calm.size() >= MIN_FAILURES || ofKind.stream().noneMatch(Attempt::progressed));
     }
 
     private Optional<String> noSuccess(String what, Predicate<Attempt> filter) {
-        List<Attempt> chosen = attempts.stream().filter(filter).toList();
-        return chosen.isEmpty() || chosen.stream().anyMatch(Attempt::ok)
-                ? Optional.empty()
-                : Optional.of(neverSucceeded(what, chosen));
+        if (attempts.stream().anyMatch(filter.and(Attempt::ok))) {
+            return Optional.empty();
+        }
+        List<Attempt> failures = attempts.stream().filter(filter).toList();
+        return failures.isEmpty() ? Optional.empty() : Optional.of(neverSucceeded(what, failures));
     }
 
     private boolean indeterminateWriteWasRead() {
@@ -128,8 +147,8 @@ final class Progress {
 
     /** Finds that nothing succeeded from the first fault on, so that the faults' effects were never observed. */
     Optional<String> noSuccessSinceFirstFault() {
-        OptionalLong fault = timeline.firstFault();
-        if (fault.isEmpty() || timeline.nextSuccess(fault.getAsLong()) != Long.MAX_VALUE) {
+        OptionalLong fault = timeline().firstFault();
+        if (fault.isEmpty() || timeline().nextSuccess(fault.getAsLong()) != Long.MAX_VALUE) {
             return Optional.empty();
         }
         List<Attempt> failures = attempts.stream()
@@ -143,7 +162,7 @@ final class Progress {
 
     /** Finds that all operations stalled until the end, or for most of the time. */
     Optional<String> totalStall() {
-        Intervals excused = timeline.excused(Duration.ZERO, RECOVERY);
+        Intervals excused = timeline().excused(Duration.ZERO, RECOVERY);
         List<Stall> stalls = totalStalls();
         return stalls.stream()
                 .filter(stall -> stall.permanent() && stall.duration(excused) >= LIMIT)
@@ -154,14 +173,13 @@ final class Progress {
 
     /** Finds a kind of operation that stalled until the end. */
     Optional<String> permanentStall() {
-        for (Map.Entry<String, List<Stall>> kind : stallsByKind().entrySet()) {
-            for (Stall stall : kind.getValue()) {
-                if (stall.permanent() && (unresponsive(stall) || rejecting(stall))) {
-                    return Optional.of(describe(kind.getKey(), stall));
-                }
-            }
-        }
-        return Optional.empty();
+        return byKind.entrySet().stream()
+                .filter(kind -> timed && !rare(kind.getValue()))
+                .flatMap(kind -> Stall.atEndOf(kind.getValue(), Attempt::progressed)
+                        .filter(stall -> unresponsive(stall) || rejecting(stall))
+                        .map(stall -> describe(kind.getKey(), stall))
+                        .stream())
+                .findFirst();
     }
 
     /** Finds a kind of operation that stalled for most of the time. */
@@ -170,7 +188,7 @@ final class Progress {
                 .flatMap(kind -> mostOfTheTime(
                         kind.getKey(),
                         kind.getValue().stream().filter(this::conclusive).toList(),
-                        recovering,
+                        recovering(),
                         KIND_LIMIT)
                         .stream())
                 .findFirst();
@@ -178,7 +196,7 @@ final class Progress {
 
     /** Returns the stalls that exceed the limit outside of faults and their grace periods, by what stalled. */
     Map<String, List<Stall>> stallsLongerThan(Duration limit, Duration grace) {
-        Intervals excused = timeline.excused(Duration.ZERO, grace);
+        Intervals excused = timeline().excused(Duration.ZERO, grace);
         Predicate<Stall> tooLong = stall -> stall.duration(excused) > limit.toNanos();
         List<Stall> total = totalStalls().stream().filter(tooLong).toList();
         if (!total.isEmpty()) {
@@ -209,7 +227,7 @@ final class Progress {
     }
 
     private boolean unresponsive(Stall stall) {
-        return stall.duration(recovering) >= KIND_LIMIT && conclusive(stall);
+        return stall.duration(recovering()) >= KIND_LIMIT && conclusive(stall);
     }
 
     /**
@@ -217,19 +235,20 @@ final class Progress {
      * so frequent faults do not hide an exhausted quota, for example.
      */
     private boolean rejecting(Stall stall) {
-        List<Attempt> rejected =
-                stall.unexcused(faulty).stream().filter(Attempt::rejected).toList();
+        List<Attempt> rejected = stall.unexcused(timeline().excused(Duration.ZERO, Duration.ZERO)).stream()
+                .filter(Attempt::rejected)
+                .toList();
         if (!conclusive(rejected)) {
             return false;
         }
         long first = rejected.get(0).end();
         long last = rejected.get(rejected.size() - 1).end();
-        return timeline.nextSuccess(first) < last
-                && (last - first >= KIND_LIMIT || recovering.uncovered(first, last) >= LIMIT);
+        return timeline().nextSuccess(first) < last
+                && (last - first >= KIND_LIMIT || recovering().uncovered(first, last) >= LIMIT);
     }
 
     private boolean conclusive(Stall stall) {
-        return conclusive(stall.unexcused(recovering));
+        return conclusive(stall.unexcused(recovering()));
     }
 
     /** Returns whether so many unsuccessful attempts rule out chance. */
@@ -247,10 +266,11 @@ final class Progress {
                 .toList();
         long stalled =
                 counted.stream().mapToLong(stall -> stall.duration(excused)).sum();
-        if (stalled < limit || 2 * stalled <= timeline.busy()) {
+        if (stalled < limit || 2 * stalled <= timeline().busy()) {
             return Optional.empty();
         }
-        return Optional.of("no " + what + " succeeded for " + seconds(stalled) + " of " + seconds(timeline.busy())
+        return Optional.of("no " + what + " succeeded for " + seconds(stalled) + " of "
+                + seconds(timeline().busy())
                 + " while no fault was active: "
                 + Attempt.describeErrors(counted.stream()
                         .flatMap(stall -> stall.failures().stream())

@@ -2,6 +2,7 @@ package io.schism.checkers.liveness;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -33,6 +34,16 @@ record Stall(long from, long to, List<Attempt> failures, boolean permanent) {
             lastProgress = atEnd ? lastProgress : attempts.get(i).end();
         }
         return stalls;
+    }
+
+    /** Returns the permanent stall, if there is one, without looking at the attempts before the last progress. */
+    static Optional<Stall> atEndOf(List<Attempt> attempts, Predicate<Attempt> progress) {
+        int last = attempts.size() - 1;
+        while (last > 0 && !progress.test(attempts.get(last))) {
+            last--;
+        }
+        return in(attempts.subList(Math.max(0, last), attempts.size()), progress).stream()
+                .findFirst();
     }
 
     /** Returns the duration without the excused times. */
