@@ -190,7 +190,8 @@ public final class HistoryReader {
                 operation.key(),
                 value,
                 operation.error(),
-                operation.node());
+                operation.node(),
+                operation.declaredErrorKind());
     }
 
     /** As UTF-8, or as UTF-16 where the file begins with that mark, as PowerShell writes it. */

@@ -1,9 +1,9 @@
 package io.schism.checkers.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param value argument or result; a compare-and-set has {@code [old, new]}
  * @param error why it failed or is unknown, or null
  * @param node the node that the request was sent to, or null if that was not recorded; used in messages only
+ * @param declaredErrorKind the kind of the error, or null if the history does not state it; see {@link #errorKind()}
  */
 public record Operation(
         long index,
@@ -32,45 +33,29 @@ public record Operation(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object key,
         @Nullable Object value,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String node) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String node,
+
+        @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ErrorKind declaredErrorKind) {
     /** The process number of faults; never paired, never judged. */
     public static final int NEMESIS = -1;
-
-    /** The first word of the error of an operation that its client gave up without asking a node, such as the release of a lock that it does not hold. */
-    public static final String UNASKED = "not asked";
-
-    /**
-     * The first words of errors that come from the way to the node or from its state, not from its data. Those with a number are the errors of
-     * Maelstrom's protocol: timeout, node not found, not supported, temporarily unavailable, malformed request, crash, abort.
-     */
-    private static final Set<String> UNSERVED = Set.of(
-            "timeout",
-            "unavailable",
-            "not-sent",
-            "not-leader",
-            "too-many-requests",
-            "leader-changed",
-            "refused",
-            "other",
-            "not applied",
-            "error 0",
-            "error 1",
-            "error 10",
-            "error 11",
-            "error 12",
-            "error 13",
-            "error 14");
-
-    /** Error kinds that faults do not normally cause. Maelstrom's are not supported, malformed request and crash. */
-    private static final Set<String> UNEXPECTED =
-            Set.of("other", "invalid-request", "refused", "error 10", "error 12", "error 13");
-
-    /** Error kinds with which the harness itself ends an operation. */
-    private static final Set<String> ABANDONED = Set.of("given up", "interrupted", "no outcome");
 
     public Operation {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(f, "f");
+    }
+
+    /** Creates an operation whose error kind is inferred from the text of its error. */
+    public Operation(
+            long index,
+            long time,
+            int process,
+            Type type,
+            String f,
+            @Nullable Object key,
+            @Nullable Object value,
+            @Nullable Object error,
+            @Nullable String node) {
+        this(index, time, process, type, f, key, value, error, node, null);
     }
 
     /** Creates an operation whose node is unknown. */
@@ -121,25 +106,20 @@ public record Operation(
         return process >= 0;
     }
 
-    /** Of a completion: the first word of its error where that says that no node served it, else the whole error; empty without one. */
-    public String errorKind() {
-        if (error == null) {
-            return "";
-        }
-        String words = String.valueOf(error);
-        int colon = words.indexOf(':');
-        String kind = colon < 0 ? words : words.substring(0, colon);
-        return UNSERVED.contains(kind) ? kind : words;
+    /** Returns the declared kind of the error, or else the kind that its text suggests; null without an error. */
+    public @Nullable ErrorKind errorKind() {
+        return declaredErrorKind != null || error == null ? declaredErrorKind : ErrorKind.infer(type, error);
     }
 
     /** Of a completion: whether no node served it, or nobody knows. A refusal by the data, as of a compare-and-set, is served. */
     public boolean unserved() {
-        return type == Type.INFO || (type == Type.FAIL && UNSERVED.contains(errorKind()));
+        ErrorKind kind = errorKind();
+        return type == Type.INFO || (type == Type.FAIL && kind != null && kind.unserved());
     }
 
     /** Of a completion: whether no node was asked, so that it says nothing of whether nodes serve. */
     public boolean unasked() {
-        return type == Type.FAIL && String.valueOf(error).startsWith(UNASKED + ":");
+        return type == Type.FAIL && errorKind() == ErrorKind.SKIPPED;
     }
 
     /**
@@ -147,31 +127,28 @@ public record Operation(
      * such as a timeout or a lost connection.
      */
     public boolean unexpected() {
-        if (error == null) {
-            return false;
-        }
-        String kind = String.valueOf(error).split(":", 2)[0].toLowerCase(Locale.ROOT);
-        return UNEXPECTED.contains(kind)
-                || (type == Type.INFO && !UNSERVED.contains(kind) && !ABANDONED.contains(kind));
+        ErrorKind kind = errorKind();
+        return kind != null
+                && (kind.unexpected() || (type == Type.INFO && !kind.unserved() && kind != ErrorKind.ABANDONED));
     }
 
     /** The same at another index. */
     public Operation withIndex(long newIndex) {
-        return new Operation(newIndex, time, process, type, f, key, value, error, node);
+        return new Operation(newIndex, time, process, type, f, key, value, error, node, declaredErrorKind);
     }
 
     /** The same at another time. */
     public Operation withTime(long newTime) {
-        return new Operation(index, newTime, process, type, f, key, value, error, node);
+        return new Operation(index, newTime, process, type, f, key, value, error, node, declaredErrorKind);
     }
 
     /** The same by another process. */
     public Operation withProcess(int newProcess) {
-        return new Operation(index, time, newProcess, type, f, key, value, error, node);
+        return new Operation(index, time, newProcess, type, f, key, value, error, node, declaredErrorKind);
     }
 
     /** The same with another key and value. */
     public Operation withKeyAndValue(@Nullable Object newKey, @Nullable Object newValue) {
-        return new Operation(index, time, process, type, f, newKey, newValue, error, node);
+        return new Operation(index, time, process, type, f, newKey, newValue, error, node, declaredErrorKind);
     }
 }

@@ -31,6 +31,7 @@ final class OperationFields {
     private @Nullable Object value;
     private @Nullable Object error;
     private @Nullable String node;
+    private @Nullable ErrorKind errorKind;
     private boolean last;
     /** The first thing that is wrong with a field on which the verdict depends, or null. */
     private @Nullable String complaint;
@@ -58,6 +59,7 @@ final class OperationFields {
         value = null;
         error = null;
         node = null;
+        errorKind = null;
         last = false;
         complaint = null;
     }
@@ -89,7 +91,8 @@ final class OperationFields {
     /** Extra fields are free in Jepsen's histories: clock-offsets, exception, debug. */
     private static boolean matters(String field) {
         return switch (field) {
-            case "index", "time", "process", "type", "f", "key", "value", "error", "node", "final?" -> true;
+            case "index", "time", "process", "type", "f", "key", "value", "error", "errorKind", "node", "final?" ->
+                true;
             default -> false;
         };
     }
@@ -160,6 +163,7 @@ final class OperationFields {
             }
             case "error" -> error = given;
             case "node" -> node = given instanceof String text && !text.isBlank() ? text : null;
+            case "errorKind" -> errorKind = given instanceof String id ? ErrorKind.fromId(id) : null;
             case "final?" -> last = Boolean.TRUE.equals(given);
             default -> {
                 // An index that is no number, or a field of somebody else's.
@@ -208,7 +212,7 @@ final class OperationFields {
         }
         // Maelstrom marks the reads after everything else so; here it is their value.
         boolean marked = last && value == null && type == Operation.Type.INVOKE && name.equals("read");
-        return new Operation(place, time, process, type, name, key, marked ? FINAL : value, error, node);
+        return new Operation(place, time, process, type, name, key, marked ? FINAL : value, error, node, errorKind);
     }
 
     /** Takes the value apart that {@code jepsen.independent} made of key and value; also {@code [key, old, new]}, as some write a compare-and-set. */

@@ -39,6 +39,7 @@ public final class OperationJson {
     private static final SerializableString VALUE = new SerializedString("value");
     private static final SerializableString ERROR = new SerializedString("error");
     private static final SerializableString NODE = new SerializedString("node");
+    private static final SerializableString ERROR_KIND = new SerializedString("errorKind");
 
     private OperationJson() {}
 
@@ -74,6 +75,10 @@ public final class OperationJson {
         if (operation.error() != null) {
             generator.writeFieldName(ERROR);
             Values.write(generator, operation.error());
+        }
+        if (operation.declaredErrorKind() != null) {
+            generator.writeFieldName(ERROR_KIND);
+            generator.writeString(operation.declaredErrorKind().id());
         }
         if (operation.node() != null) {
             generator.writeFieldName(NODE);

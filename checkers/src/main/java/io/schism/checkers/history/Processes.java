@@ -125,7 +125,8 @@ final class Processes {
                 operation.key(),
                 operation.value(),
                 operation.error(),
-                operation.node());
+                operation.node(),
+                operation.declaredErrorKind());
     }
 
     /** Operations without a process, and which of them are open. */

@@ -82,7 +82,8 @@ public final class ApiObjects implements Checker {
                 operation.key(),
                 operation.value(),
                 operation.error(),
-                operation.node());
+                operation.node(),
+                operation.declaredErrorKind());
     }
 
     private static CheckResult renamed(History history, CheckResult watch) {

@@ -1,5 +1,6 @@
 package io.schism.checkers.liveness;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
@@ -32,11 +33,12 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
     /** Operations that wait for another client by design, so that a timeout is no sign of an outage. */
     private static final Set<String> BLOCKING = Set.of("acquire", "lock", "campaign", "watch", "follow", "changes");
 
-    /** Errors that describe the data. {@code error 20} is Maelstrom's key-does-not-exist. */
-    private static final Set<String> ABSENT = Set.of("not-found", "compacted", "error 20");
+    /** Errors that describe the data. */
+    private static final Set<ErrorKind> ABSENT = Set.of(ErrorKind.NOT_FOUND, ErrorKind.COMPACTED);
 
     /** Errors with which a reachable node rejects a request. */
-    private static final Set<String> REJECTED = Set.of("other", "refused", "invalid-request");
+    private static final Set<ErrorKind> REJECTED =
+            Set.of(ErrorKind.OTHER, ErrorKind.PERMISSION_DENIED, ErrorKind.INVALID_REQUEST);
 
     private static final int MAX_ERROR_LENGTH = 200;
 
@@ -155,21 +157,22 @@ record Attempt(Operation invocation, @Nullable Operation completion, long end) {
 
     /** Returns whether a node processed the request, even if a precondition failed. */
     boolean served() {
-        return ok() || (completion != null && !completion.unserved() && !REJECTED.contains(errorCode()));
+        return ok() || (completion != null && !completion.unserved() && !endedWith(REJECTED));
     }
 
     /** Returns whether the outcome shows that this kind of operation works. */
     boolean progressed() {
-        return ok() || (served() && (!basic() || ABSENT.contains(errorCode())));
+        return ok() || (served() && (!basic() || endedWith(ABSENT)));
     }
 
     /** Returns whether a node returned an error that neither a lost connection nor a lost leader explains. */
     boolean rejected() {
-        return !progressed() && (served() || REJECTED.contains(errorCode()));
+        return !progressed() && (served() || endedWith(REJECTED));
     }
 
-    private String errorCode() {
-        return completion == null ? "" : String.valueOf(completion.error()).split(":", 2)[0];
+    private boolean endedWith(Set<ErrorKind> kinds) {
+        ErrorKind kind = completion == null ? null : completion.errorKind();
+        return kind != null && kinds.contains(kind);
     }
 
     /** Returns whether this is a transaction with a micro-operation that reads, or with one that writes. */

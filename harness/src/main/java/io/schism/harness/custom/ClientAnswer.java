@@ -1,5 +1,6 @@
 package io.schism.harness.custom;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.workloads.client.Outcome;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,10 +29,10 @@ final class ClientAnswer {
         } catch (NotAppliedException e) {
             return e.answered()
                     ? Outcome.fail("the node refused: " + e.getMessage())
-                    : Outcome.refused("not applied: " + e.getMessage());
+                    : Outcome.refused(ErrorKind.NOT_APPLIED, "not applied: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Outcome.info("interrupted");
+            return Outcome.info(ErrorKind.ABANDONED, "interrupted");
         } catch (Exception e) {
             return Outcome.info(e.toString());
         }

@@ -1,6 +1,7 @@
 package io.schism.harness.lessons;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.lessons.Experiment.OnServers;
 import io.schism.harness.lessons.Experiment.Outcome;
@@ -30,7 +31,7 @@ public final class Inspection {
         List<RoleChange> elected = electedMeanwhile(record);
         long refused = count(record, Inspection::cameTooLate);
         long unanswered = count(record, call -> call.outcome() == Operation.Type.INFO);
-        long forgotten = count(record, call -> call.errorKind().startsWith("compacted"));
+        long forgotten = count(record, call -> call.errorKind() == ErrorKind.COMPACTED);
         boolean tested = record.faults().stream().allMatch(FaultWindow::proven)
                 && switch (experiment.sign()) {
                     case FAULTS -> true;
@@ -90,9 +91,7 @@ public final class Inspection {
 
     /** As the workloads bank and lock-fenced say it. */
     private static boolean cameTooLate(RecordedCall call) {
-        return call.outcome() == Operation.Type.FAIL
-                && (call.errorKind().equals("another was faster")
-                        || call.errorKind().endsWith("was refused"));
+        return call.outcome() == Operation.Type.FAIL && call.errorKind() == ErrorKind.CONFLICT;
     }
 
     /** Who became leader while a proven fault was in force. */

@@ -133,7 +133,8 @@ final class Probes implements AutoCloseable {
     /** Records it; returns the number of the process that goes on, which is another when the outcome is unknown. */
     private int completed(int process, Operation invocation, Outcome outcome) {
         Object value = outcome.type() == Operation.Type.OK ? outcome.value() : invocation.value();
-        history.record(process, outcome.type(), invocation.f(), invocation.key(), value, outcome.error());
+        history.record(
+                process, outcome.type(), invocation.f(), invocation.key(), value, outcome.error(), outcome.errorKind());
         return outcome.type() == Operation.Type.INFO ? processes.getAndIncrement() : process;
     }
 

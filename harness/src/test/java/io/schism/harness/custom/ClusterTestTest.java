@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.harness.run.RunOutcome;
 import io.schism.nemesis.target.Node;
 import io.schism.results.figures.RecordedCall;
@@ -62,7 +63,7 @@ class ClusterTestTest {
         assertThat(outcome.record().faults()).anyMatch(fault -> Boolean.TRUE.equals(fault.happened()));
         // Their client throws NotAppliedException for a dead node, which must not look as if that node had served.
         assertThat(RecordedCall.of(outcome.record().history()))
-                .filteredOn(call -> call.errorKind().startsWith("not applied"))
+                .filteredOn(call -> call.errorKind() == ErrorKind.NOT_APPLIED)
                 .isNotEmpty()
                 .noneMatch(RecordedCall::answered);
     }
@@ -84,7 +85,7 @@ class ClusterTestTest {
                 List.of(),
                 Outcome::ok);
 
-        assertThat(unreached).isEqualTo(Outcome.refused("not applied: Connection refused"));
+        assertThat(unreached).isEqualTo(Outcome.refused(ErrorKind.NOT_APPLIED, "not applied: Connection refused"));
         assertThat(refused).isEqualTo(Outcome.fail("the node refused: the transaction was aborted"));
     }
 

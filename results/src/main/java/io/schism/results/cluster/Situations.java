@@ -1,5 +1,6 @@
 package io.schism.results.cluster;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.nemesis.Coverage;
@@ -70,7 +71,7 @@ final class Situations {
 
     /** Returns whether the request may have reached a node. */
     private static boolean sent(RecordedCall call) {
-        return call.asked() && !call.errorKind().equals("not-sent");
+        return call.asked() && call.errorKind() != ErrorKind.NOT_SENT;
     }
 
     /** Returns how often each item occurred, or null if this run cannot observe it. */

@@ -1,5 +1,6 @@
 package io.schism.results.figures;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.stats.UnexpectedErrors;
 import io.schism.results.RunInfo;
@@ -43,8 +44,13 @@ public record ErrorFigures(String kind, RecordedCall.Ending ending, long total, 
         if (completion == null) {
             return "never completed";
         }
-        return UnexpectedErrors.withoutNumbers(
-                completion.unexpected() ? UnexpectedErrors.message(completion) : completion.errorKind());
+        ErrorKind kind = completion.errorKind();
+        if (kind == null) {
+            return "";
+        }
+        return kind.unserved() && !completion.unexpected()
+                ? kind.id()
+                : UnexpectedErrors.withoutNumbers(UnexpectedErrors.message(completion));
     }
 
     private static ErrorFigures of(RecordedCall first, List<RecordedCall> same, RunInfo info) {

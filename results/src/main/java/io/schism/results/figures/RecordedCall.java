@@ -1,5 +1,6 @@
 package io.schism.results.figures;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
@@ -85,9 +86,9 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         return completion == null || !completion.unasked();
     }
 
-    /** {@link Operation#errorKind} of its completion; empty without one. */
-    public String errorKind() {
-        return completion == null ? "" : completion.errorKind();
+    /** {@link Operation#errorKind} of its completion; null without one. */
+    public @Nullable ErrorKind errorKind() {
+        return completion == null ? null : completion.errorKind();
     }
 
     /** How it ended; a call that never completed is as unknown as an {@code info}. */

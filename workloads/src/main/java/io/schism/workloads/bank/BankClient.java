@@ -66,7 +66,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
         List<StoreRequest> puts = List.of(
                 new Put(from, String.valueOf(left)), new Put(to, String.valueOf(balance(read.get(1)) + amount)));
         boolean done = transactions.run(new Txn(guards, puts)).succeeded();
-        return done ? Outcome.ok(transfer) : Outcome.fail("another was faster");
+        return done ? Outcome.ok(transfer) : Outcome.conflict("another was faster");
     }
 
     private static Object field(Map<?, ?> transfer, String name) {

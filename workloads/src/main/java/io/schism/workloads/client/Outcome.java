@@ -1,5 +1,6 @@
 package io.schism.workloads.client;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import java.util.Locale;
 import java.util.Objects;
@@ -12,12 +13,14 @@ import org.jspecify.annotations.Nullable;
  * @param value the result of an {@code OK}, or what an {@code INFO} tried to do when that is known. When it is null and the type is not {@code OK},
  *     the completion keeps the value of its invocation
  * @param error why it is not {@code OK}, or null
+ * @param errorKind the kind of the error, or null without one; programs use this and never the text
  * @param refused whether it failed because the node did not serve, so that it is no use to ask it again at once
  */
 public record Outcome(
         Operation.Type type,
         @Nullable Object value,
         @Nullable String error,
+        @Nullable ErrorKind errorKind,
         boolean refused) {
     public Outcome {
         if (type == Operation.Type.INVOKE) {
@@ -27,32 +30,47 @@ public record Outcome(
 
     /** It took effect. */
     public static Outcome ok(@Nullable Object value) {
-        return new Outcome(Operation.Type.OK, value, null, false);
+        return new Outcome(Operation.Type.OK, value, null, null, false);
     }
 
     /** It did not take effect and never will. */
     public static Outcome fail(String error) {
-        return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), false);
+        return fail(ErrorKind.PRECONDITION_FAILED, error);
+    }
+
+    /** Returns a definite failure of the given kind. */
+    public static Outcome fail(ErrorKind kind, String error) {
+        return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), kind, false);
+    }
+
+    /** Returns a failure caused by another client that wrote first or holds a newer fencing token. */
+    public static Outcome conflict(String error) {
+        return fail(ErrorKind.CONFLICT, error);
     }
 
     /** The client knew by itself that it could not succeed, and asked no node. It says nothing of whether nodes serve. */
     public static Outcome unasked(String error) {
-        return fail(Operation.UNASKED + ": " + error);
+        return fail(ErrorKind.SKIPPED, "not asked: " + error);
     }
 
     /** It did not take effect and never will, because the node did not serve it. */
-    public static Outcome refused(String error) {
-        return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), true);
+    public static Outcome refused(ErrorKind kind, String error) {
+        return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), kind, true);
     }
 
     /** Nobody knows. */
     public static Outcome info(String error) {
-        return new Outcome(Operation.Type.INFO, null, Objects.requireNonNull(error, "error"), false);
+        return info(ErrorKind.UNCLASSIFIED, error);
+    }
+
+    /** Returns an indeterminate outcome of the given kind. */
+    public static Outcome info(ErrorKind kind, String error) {
+        return new Outcome(Operation.Type.INFO, null, Objects.requireNonNull(error, "error"), kind, false);
     }
 
     /** The same, with what it tried to do. */
     public Outcome about(Object what) {
-        return new Outcome(type, Objects.requireNonNull(what, "what"), error, refused);
+        return new Outcome(type, Objects.requireNonNull(what, "what"), error, errorKind, refused);
     }
 
     /**
@@ -73,12 +91,13 @@ public record Outcome(
             return info(words(thrown.getClass().getSimpleName(), thrown.getMessage()));
         }
         String error = words(word(store.kind()), store.getMessage());
-        return readOnly || store.definite() ? refused(error) : info(error);
+        ErrorKind kind = store.kind().errorKind();
+        return readOnly || store.definite() ? refused(kind, error) : info(kind, error);
     }
 
     /** Whether a recorded completion failed with this kind of {@link StoreException}. */
     public static boolean failedWith(StoreException.Kind kind, Operation completion) {
-        return completion.error() instanceof String error && error.split(":", 2)[0].equals(word(kind));
+        return completion.errorKind() == kind.errorKind();
     }
 
     private static String word(StoreException.Kind kind) {

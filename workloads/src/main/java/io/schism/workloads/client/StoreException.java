@@ -1,5 +1,6 @@
 package io.schism.workloads.client;
 
+import io.schism.checkers.history.ErrorKind;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,32 +60,39 @@ public final class StoreException extends RuntimeException {
     /** The kinds of errors, and whether the system promises that a write which met one cannot take effect, now or later. */
     public enum Kind {
         /** The deadline passed. */
-        TIMEOUT(false),
+        TIMEOUT(ErrorKind.TIMEOUT, false),
         /** The connection broke, or the server said it is unavailable, after the request may have left. */
-        UNAVAILABLE(false),
+        UNAVAILABLE(ErrorKind.UNAVAILABLE, false),
         /** The request never left: connection refused, or no connection before the deadline. */
-        NOT_SENT(true),
+        NOT_SENT(ErrorKind.NOT_SENT, true),
         /** The server refused before proposing: it is not the leader and does not forward. */
-        NOT_LEADER(true),
+        NOT_LEADER(ErrorKind.NOT_LEADER, true),
         /** The server refused to propose: overloaded. */
-        TOO_MANY_REQUESTS(true),
+        TOO_MANY_REQUESTS(ErrorKind.TOO_MANY_REQUESTS, true),
         /** The request was malformed. */
-        INVALID_REQUEST(true),
+        INVALID_REQUEST(ErrorKind.INVALID_REQUEST, true),
         /** The thing asked for does not exist (lease, member). */
-        NOT_FOUND(true),
+        NOT_FOUND(ErrorKind.NOT_FOUND, true),
         /** The revision asked for was compacted away. */
-        COMPACTED(true),
+        COMPACTED(ErrorKind.COMPACTED, true),
         /** Leadership changed while the request was under way. */
-        LEADER_CHANGED(false),
+        LEADER_CHANGED(ErrorKind.LEADER_CHANGED, false),
         /** Certificate or password refused. */
-        REFUSED(true),
+        REFUSED(ErrorKind.PERMISSION_DENIED, true),
         /** Anything else; never taken for a failure. */
-        OTHER(false);
+        OTHER(ErrorKind.OTHER, false);
 
         private final boolean definite;
+        private final ErrorKind errorKind;
 
-        Kind(boolean definite) {
+        Kind(ErrorKind errorKind, boolean definite) {
+            this.errorKind = errorKind;
             this.definite = definite;
+        }
+
+        /** Returns the kind under which the history records this error. */
+        public ErrorKind errorKind() {
+            return errorKind;
         }
 
         /** True when a write with this error did not take effect and never will. */

@@ -104,7 +104,7 @@ public final class CounterWorkload implements SessionWorkload {
                 return Outcome.fail("the counter held " + value(before));
             }
             boolean added = store.replace(key, before, String.valueOf(number + amount));
-            return added ? Outcome.ok(amount) : Outcome.fail("another was faster");
+            return added ? Outcome.ok(amount) : Outcome.conflict("another was faster");
         }
 
         private static Object value(Optional<Versioned> read) {

@@ -187,7 +187,9 @@ final class Limits {
                     operation.f(),
                     operation.key(),
                     operation.value(),
-                    operation.error());
+                    operation.error(),
+                    operation.node(),
+                    operation.declaredErrorKind());
         }
     }
 }

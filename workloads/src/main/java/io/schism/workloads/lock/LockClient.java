@@ -64,7 +64,9 @@ final class LockClient implements Client {
                     yield Outcome.unasked("does not hold the lock");
                 }
                 long with = token.getAsLong();
-                yield use(with) ? Outcome.ok(Map.of("token", with)) : Outcome.fail("token " + with + " was refused");
+                yield use(with)
+                        ? Outcome.ok(Map.of("token", with))
+                        : Outcome.conflict("token " + with + " was refused");
             }
             case LockWorkload.RELEASE -> {
                 if (token.isEmpty()) {

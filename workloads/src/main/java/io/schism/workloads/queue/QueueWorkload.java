@@ -155,7 +155,7 @@ public final class QueueWorkload implements SessionWorkload {
             try {
                 return store.run(Txn.of(new Delete(key)).onlyIf(untouched)).succeeded()
                         ? Outcome.ok(element)
-                        : Outcome.fail("another was faster");
+                        : Outcome.conflict("another was faster");
             } catch (StoreException e) {
                 // Only here is it known which element it was.
                 Outcome outcome = Outcome.of(e, false);

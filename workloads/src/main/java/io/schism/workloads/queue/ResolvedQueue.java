@@ -81,6 +81,7 @@ record ResolvedQueue(Checker judge) implements Checker {
                 operation.key(),
                 operation.value(),
                 operation.error(),
-                operation.node());
+                operation.node(),
+                operation.declaredErrorKind());
     }
 }

@@ -165,7 +165,7 @@ public final class SetWorkload implements SessionWorkload {
         private Outcome add(String key, Object element) {
             Optional<Versioned> before = StoreException.harmless(() -> store.get(key));
             boolean added = store.replace(key, before, Numbers.extended(before, element));
-            return added ? Outcome.ok(element) : Outcome.fail("another was faster");
+            return added ? Outcome.ok(element) : Outcome.conflict("another was faster");
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.schism.workloads.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.Operation.Type;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,7 @@ class OutcomeTest {
     @Test
     void timeOutOfWriteIsNeverAFailure() {
         Outcome outcome = Outcome.of(new StoreException(StoreException.Kind.TIMEOUT, "after 1 s", null), false);
-        assertThat(outcome).isEqualTo(Outcome.info("timeout: after 1 s"));
+        assertThat(outcome).isEqualTo(Outcome.info(ErrorKind.TIMEOUT, "timeout: after 1 s"));
     }
 
     @Test

@@ -63,7 +63,8 @@ final class ForeignWords {
                 operation.key(),
                 value,
                 operation.error(),
-                operation.node());
+                operation.node(),
+                operation.declaredErrorKind());
     }
 
     /** Transactions of Kafka's tests. Each step becomes an operation; all but the first poll, or else the first message, have processes of their own. */

@@ -1,5 +1,6 @@
 package io.schism.harness.run.engine;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import io.schism.workloads.Workload;
@@ -253,7 +254,8 @@ public final class Engine implements AutoCloseable {
                 invocation.f(),
                 invocation.key(),
                 answered ? outcome.value() : invocation.value(),
-                outcome.error());
+                outcome.error(),
+                outcome.errorKind());
         boolean ended = outcome.type() == Operation.Type.INFO;
         if (ended) {
             // The old client may be broken, so the next process gets a new one.
@@ -329,7 +331,8 @@ public final class Engine implements AutoCloseable {
             call.abandoned = true;
             workers.abandon();
             long passed = (now - call.invocation.time()) / 1_000_000;
-            Outcome unknown = Outcome.info("given up: the call had not returned after " + passed + " ms");
+            Outcome unknown =
+                    Outcome.info(ErrorKind.ABANDONED, "given up: the call had not returned after " + passed + " ms");
             complete(call, unknown, call::endWorker);
         }
         if (workers.stuck() > ABANDONED_LIMIT) {

@@ -67,7 +67,9 @@ final class OperationFile implements Closeable {
                             operation.f(),
                             null,
                             null,
-                            problem));
+                            problem,
+                            operation.node(),
+                            operation.declaredErrorKind()));
             generator.flush();
         }
         lines.write('\n');

@@ -1,5 +1,6 @@
 package io.schism.harness.run.engine;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.client.Outcome;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +13,7 @@ final class PendingCall {
     final long limit;
 
     /** Set by the worker before it returns the call. */
-    Outcome outcome = Outcome.info("no outcome");
+    Outcome outcome = Outcome.info(ErrorKind.ABANDONED, "no outcome");
     /** Whether the worker ended with this call; set before it returns the call. */
     boolean workerEnded;
     /** The worker that makes the call, or null while it waits for one. */

@@ -1,5 +1,6 @@
 package io.schism.harness.run.engine;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.nemesis.DaemonThread;
@@ -83,6 +84,18 @@ public final class Recorder implements AutoCloseable {
             @Nullable Object key,
             @Nullable Object value,
             @Nullable Object error) {
+        return record(process, type, f, key, value, error, null);
+    }
+
+    /** Records a completion with the kind of its error. */
+    public Operation record(
+            int process,
+            Operation.Type type,
+            String f,
+            @Nullable Object key,
+            @Nullable Object value,
+            @Nullable Object error,
+            @Nullable ErrorKind errorKind) {
         synchronized (lock) {
             if (operations.size() - written >= BACKLOG_LIMIT) {
                 awaitRoom();
@@ -100,7 +113,8 @@ public final class Recorder implements AutoCloseable {
                     key,
                     value,
                     error,
-                    node.isEmpty() ? null : node);
+                    node.isEmpty() ? null : node,
+                    errorKind);
             operations.add(operation);
             int waiting = operations.size() - written;
             if (waiting == 1 || waiting == BATCH) {

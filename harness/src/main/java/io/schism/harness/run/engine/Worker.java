@@ -1,5 +1,6 @@
 package io.schism.harness.run.engine;
 
+import io.schism.checkers.history.ErrorKind;
 import io.schism.nemesis.DaemonThread;
 import io.schism.workloads.Workload;
 import io.schism.workloads.client.Client;
@@ -127,10 +128,10 @@ final class Worker implements Runnable {
         try {
             client = call.process.client(workload, stores);
         } catch (Throwable thrown) {
-            return Outcome.refused("not-sent: no client could be opened: " + thrown);
+            return Outcome.refused(ErrorKind.NOT_SENT, "not-sent: no client could be opened: " + thrown);
         }
         if (client == null) {
-            return Outcome.refused("not-sent: the process was given up");
+            return Outcome.refused(ErrorKind.NOT_SENT, "not-sent: the process was given up");
         }
         boolean readOnly = false;
         try {

@@ -18,6 +18,9 @@ final class EtcdErrors {
         if (text.equals("etcdserver: rpc not supported for learner")) {
             return Kind.NOT_LEADER; // refused before it was proposed; the code is another one from 3.6 on
         }
+        if (status.getCode() == Status.Code.UNKNOWN && text.equals("channel closed")) {
+            return Kind.UNAVAILABLE; // grpc-java's Netty transport reports a lost connection this way
+        }
         return switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> Kind.TIMEOUT;
             case UNAVAILABLE -> text.equals("etcdserver: leader changed") ? Kind.LEADER_CHANGED : Kind.UNAVAILABLE;

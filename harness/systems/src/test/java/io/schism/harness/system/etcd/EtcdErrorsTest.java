@@ -24,6 +24,7 @@ class EtcdErrorsTest {
         "OUT_OF_RANGE, etcdserver: mvcc: required revision is a future revision, INVALID_REQUEST, true",
         "NOT_FOUND, etcdserver: requested lease not found, NOT_FOUND, true",
         "PERMISSION_DENIED, etcdserver: permission denied, REFUSED, true",
+        "UNKNOWN, channel closed, UNAVAILABLE, false",
         "UNKNOWN, raft: stopped, OTHER, false",
         "CANCELLED, context canceled, OTHER, false",
         "INTERNAL, RST_STREAM, OTHER, false"

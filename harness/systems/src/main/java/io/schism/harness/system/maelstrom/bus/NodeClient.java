@@ -2,6 +2,7 @@ package io.schism.harness.system.maelstrom.bus;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.harness.system.maelstrom.bus.Mistakes.Weight;
 import io.schism.workloads.client.Outcome;
 import io.schism.workloads.client.StoreException;
@@ -69,13 +70,26 @@ public final class NodeClient implements AutoCloseable {
             String words = "error " + error() + ": "
                     + Mistakes.quoted(body.path("text").asText("no text"));
             if (NOT_SERVING.contains(error())) {
-                return Outcome.refused("unavailable: " + words);
+                return Outcome.refused(ErrorKind.UNAVAILABLE, "unavailable: " + words);
             }
             if (DEFINITE.contains(error())) {
-                return Outcome.fail(words);
+                return Outcome.fail(errorKind(ErrorKind.PRECONDITION_FAILED), words);
             }
             // Not a refusal by the data: the node did not get to its data.
-            return readOnly ? Outcome.fail("other: " + words) : Outcome.info(words);
+            return readOnly
+                    ? Outcome.fail(ErrorKind.OTHER, "other: " + words)
+                    : Outcome.info(errorKind(ErrorKind.UNCLASSIFIED), words);
+        }
+
+        /** Classifies the error codes that the protocol defines. */
+        private ErrorKind errorKind(ErrorKind otherwise) {
+            return switch (error()) {
+                case 0 -> ErrorKind.TIMEOUT;
+                case 1, 11, 14 -> ErrorKind.UNAVAILABLE;
+                case 10, 12, 13 -> ErrorKind.UNCLASSIFIED;
+                case 20 -> ErrorKind.NOT_FOUND;
+                default -> otherwise;
+            };
         }
     }
 

@@ -1,0 +1,113 @@
+package io.schism.checkers.history;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The reason why an operation was not {@code ok}. Histories store its {@link #id} as {@code errorKind}. */
+public enum ErrorKind {
+    /** The node served the request, but the data did not allow it, as in a failed compare-and-set. */
+    PRECONDITION_FAILED("precondition-failed"),
+    /** A precondition failed because another client wrote first or holds a newer fencing token. */
+    CONFLICT("conflict"),
+    /** The key, lease or member does not exist. */
+    NOT_FOUND("not-found"),
+    /** The requested revision was compacted. */
+    COMPACTED("compacted"),
+    /** The request was malformed. */
+    INVALID_REQUEST("invalid-request"),
+    /** The deadline passed. */
+    TIMEOUT("timeout"),
+    /** The connection was lost, or the node reported that it is unavailable. */
+    UNAVAILABLE("unavailable"),
+    /** The request never left the client. */
+    NOT_SENT("not-sent"),
+    /** A custom client reported that the request was not applied and that no node responded. */
+    NOT_APPLIED("not-applied"),
+    /** The node is not the leader and does not forward requests. */
+    NOT_LEADER("not-leader"),
+    /** Leadership changed while the request was in flight. */
+    LEADER_CHANGED("leader-changed"),
+    /** The node is overloaded. */
+    TOO_MANY_REQUESTS("too-many-requests"),
+    /** The node rejected the client's credentials. */
+    PERMISSION_DENIED("permission-denied"),
+    /** The client sent no request because it could not succeed, as when releasing a lock that it does not hold. */
+    SKIPPED("skipped"),
+    /** The harness stopped waiting for the call. */
+    ABANDONED("abandoned"),
+    /** The node returned an error that fits no other kind. */
+    OTHER("other"),
+    /** Nothing is known about the error, as when the client threw an exception. */
+    UNCLASSIFIED("unclassified");
+
+    private static final ErrorKind[] ALL = values();
+
+    private final String id;
+
+    ErrorKind(String id) {
+        this.id = id;
+    }
+
+    /** Returns the stable id used in files. */
+    @JsonValue
+    public String id() {
+        return id;
+    }
+
+    /** Returns the kind with this id, or null if there is none. */
+    @JsonCreator
+    public static @Nullable ErrorKind fromId(String id) {
+        for (ErrorKind kind : ALL) {
+            if (kind.id.equals(id)) {
+                return kind;
+            }
+        }
+        return null;
+    }
+
+    /** Returns whether the error comes from the connection or the node's state rather than from the data. */
+    public boolean unserved() {
+        return switch (this) {
+            case PRECONDITION_FAILED, CONFLICT, NOT_FOUND, COMPACTED, INVALID_REQUEST, SKIPPED, ABANDONED -> false;
+            default -> true;
+        };
+    }
+
+    /** Returns whether neither faults nor concurrent clients normally cause this error. */
+    boolean unexpected() {
+        return this == OTHER || this == UNCLASSIFIED || this == INVALID_REQUEST || this == PERMISSION_DENIED;
+    }
+
+    /**
+     * Classifies an error of a history without {@code errorKind}: one from another tool, or from a run directory older
+     * than format version 1. The strings here are part of those formats and must not be reworded.
+     */
+    static ErrorKind infer(Operation.Type type, Object error) {
+        String text = String.valueOf(error);
+        int colon = text.indexOf(':');
+        String prefix = colon < 0 ? text : text.substring(0, colon);
+        boolean indeterminate = type == Operation.Type.INFO;
+        return switch (indeterminate ? prefix.toLowerCase(Locale.ROOT) : prefix) {
+            // "error N" is an error code of Maelstrom's protocol.
+            case "timeout", "error 0" -> TIMEOUT;
+            case "unavailable", "error 1", "error 11", "error 14" -> UNAVAILABLE;
+            case "error 10", "error 12", "error 13" -> UNCLASSIFIED;
+            case "other" -> OTHER;
+            case "not-sent" -> NOT_SENT;
+            case "not applied" -> NOT_APPLIED;
+            case "not-leader" -> NOT_LEADER;
+            case "leader-changed" -> LEADER_CHANGED;
+            case "too-many-requests" -> TOO_MANY_REQUESTS;
+            case "refused" -> PERMISSION_DENIED;
+            case "invalid-request" -> INVALID_REQUEST;
+            case "not-found", "error 20" -> NOT_FOUND;
+            case "compacted" -> COMPACTED;
+            case "not asked" -> SKIPPED;
+            case "given up", "interrupted", "no outcome" -> ABANDONED;
+            case "another was faster" -> CONFLICT;
+            default -> indeterminate ? UNCLASSIFIED : text.endsWith(" was refused") ? CONFLICT : PRECONDITION_FAILED;
+        };
+    }
+}
