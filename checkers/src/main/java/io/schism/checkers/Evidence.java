@@ -1,5 +1,6 @@
 package io.schism.checkers;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import io.schism.checkers.history.Operation;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Evidence(
         String title,
-        String contradiction,
+        @JsonProperty("message") String contradiction,
         String explanation,
         List<Operation> operations,
         Map<String, @Nullable Object> details,

@@ -14,7 +14,7 @@ import java.util.Map;
  */
 public record Proof(boolean happened, boolean idle, String sentence, Map<String, Object> measures) {
     /** A measure of a power failure: so many nanoseconds before the proof, syncs ceased to end on all of its nodes. */
-    public static final String UNSYNCED_FOR = "nanos without syncs";
+    public static final String UNSYNCED_FOR = "unsyncedNanos";
 
     /** Of a fault that has something to disturb. */
     public Proof(boolean happened, String sentence, Map<String, Object> measures) {

@@ -3,7 +3,7 @@ package io.schism.results;
 import java.util.Objects;
 
 /**
- * Links an invalid run to a known bug: {@code known_bug} in {@code verdict.json}. Immutable.
+ * Links an invalid run to a known bug: {@code knownBug} in {@code verdict.json}. Immutable.
  *
  * @param id the bug's heading in {@code docs/reference/bugs.md}
  * @param confirmed true if the version, the settings and every violation of the run fit the bug. Otherwise the run only

@@ -57,11 +57,19 @@ public interface SessionWorkload extends Workload {
      * @param finds what a run can find
      * @param misses what it cannot find; empty for a lesson
      * @param unsent requests that users of a store send and this workload never does; empty for a lesson
+     * @param lesson whether the client has a deliberate bug, so that an invalid run says nothing about the system
      */
-    record Description(String clients, String promise, String details, String finds, String misses, String unsent) {
-        /** Whether the mistake is in the client, so that every system is invalid. */
-        public boolean lesson() {
-            return misses.isEmpty();
+    record Description(
+            String clients,
+            String promise,
+            String details,
+            String finds,
+            String misses,
+            String unsent,
+            boolean lesson) {
+        /** Describes a workload that tests the system. */
+        public Description(String clients, String promise, String details, String finds, String misses, String unsent) {
+            this(clients, promise, details, finds, misses, unsent, false);
         }
 
         /** Of a workload with a mistake in its client. */
@@ -72,7 +80,8 @@ public interface SessionWorkload extends Workload {
                     details,
                     "nothing about the system. This is a lesson: the mistake is in the client, and every system is *invalid*, without any fault",
                     "",
-                    "");
+                    "",
+                    true);
         }
     }
 }

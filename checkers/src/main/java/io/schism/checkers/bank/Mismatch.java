@@ -119,9 +119,9 @@ final class Mismatch {
             if (!changes.isEmpty() || !held.equals(then)) {
                 Map<String, Object> row = new LinkedHashMap<>();
                 row.put("account", account);
-                row.put("lastRight", held);
+                row.put("lastValid", held);
                 row.put("transfers", changes);
-                row.put("firstWrong", then == null ? "missing" : then);
+                row.put("firstInvalid", then == null ? "missing" : then);
                 rows.add(row);
             }
         });

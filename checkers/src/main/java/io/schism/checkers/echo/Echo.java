@@ -47,7 +47,7 @@ public final class Echo implements Checker {
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("answered", answered);
+        details.put("responses", answered);
         return findings.result(
                 details,
                 answered == 0 ? "nothing was answered" : null,

@@ -109,10 +109,10 @@ public final class Lease implements Checker {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("present", present);
         details.put("absent", absent);
-        details.put("diedEarly", findings.count("died-early"));
-        details.put("outlived", findings.count("outlived"));
+        details.put("expiredEarly", findings.count("died-early"));
+        details.put("expiredLate", findings.count("outlived"));
         details.put("renewedAfterRevocation", findings.count("renewed-after-revocation"));
-        details.put("renewedByOldLeaders", terms.renewedByOldLeaders());
+        details.put("renewedByStaleLeaders", terms.renewedByOldLeaders());
         return findings.result(
                 details,
                 present + absent == 0 ? "no key was read" : null,

@@ -54,7 +54,7 @@ public final class MutualExclusion implements Checker {
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("acquired", (long) holds.size());
-        details.put("heldByTwo", findings.count("held-by-two"));
+        details.put("overlappingHolds", findings.count("held-by-two"));
         return findings.result(
                 details,
                 holds.isEmpty() ? "no lock was acquired" : null,

@@ -75,7 +75,7 @@ public final class Monotonic implements Checker {
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("observations", observations);
-        details.put("wentBack", findings.count("went-back"));
+        details.put("regressions", findings.count("went-back"));
         return findings.result(
                 details,
                 observations == 0 ? "no ok operation has an integer as its value, so nothing was observed" : null,

@@ -83,23 +83,20 @@ final class ChangeLog {
     }
 
     /** What the key had at this position, or null. */
-    @Nullable
-    Entry get(String key, long position) {
+    @Nullable Entry get(String key, long position) {
         Versions versions = keys.get(key);
         Entry entry = versions == null ? null : versions.at(position);
         return entry == null || entry.deleted() ? null : entry;
     }
 
     /** The last change of the key up to this position, deletions too, or null. */
-    @Nullable
-    Entry lastChange(String key, long position) {
+    @Nullable Entry lastChange(String key, long position) {
         Versions versions = keys.get(key);
         return versions == null ? null : versions.at(position);
     }
 
     /** The first change of the key after this position, or null. */
-    @Nullable
-    Entry nextChange(String key, long position) {
+    @Nullable Entry nextChange(String key, long position) {
         Versions versions = keys.get(key);
         return versions == null ? null : versions.after(position);
     }
@@ -157,7 +154,7 @@ final class ChangeLog {
                                 .call(place, position)
                                 .call(toldAt(position), position)
                                 .operations(),
-                        Map.of("position", position));
+                        Map.of("revision", position));
                 return;
             }
         }
@@ -197,14 +194,14 @@ final class ChangeLog {
             message =
                     "Missing prev_kv: " + watch + event + " at revision " + event.modified() + Witnesses.time(response)
                             + " without the previous value " + expected + " of revision " + expected.modified();
-            details.put("position", event.modified());
+            details.put("revision", event.modified());
             details.put(Replay.LEADING_EVENTS_LACK_PREVIOUS, onlyLeading && delivered.isEmpty());
             witnesses.call(place, event.modified()).call(toldAt(expected.modified()), expected.modified());
         } else if (!delivered.isEmpty()) {
             message = "Unexpected prev_kv: " + watch + delivered.element() + " of revision "
                     + delivered.element().modified() + Witnesses.time(response)
                     + " as a previous value, but none of its events replaced that value";
-            details.put("position", last(answer));
+            details.put("revision", last(answer));
             witnesses.call(place);
             answer.changes().forEach(change -> witnesses.call(place, change.modified()));
         } else {
@@ -286,7 +283,7 @@ final class ChangeLog {
                         "A watch from position " + from + " on was told of position " + change.modified() + " ("
                                 + change + ")" + (before == from ? "" : " after position " + before),
                         List.of(history.get(history.pairOf(place)), history.get(place)),
-                        Map.of("position", change.modified()));
+                        Map.of("revision", change.modified()));
                 return false;
             }
             before = change.modified();
@@ -397,7 +394,7 @@ final class ChangeLog {
                         .call(most.getValue().get(0), position)
                         .call(other.getValue().get(0), position)
                         .operations(),
-                Map.of("position", position));
+                Map.of("revision", position));
     }
 
     private static String words(List<Entry> changes, List<Entry> right) {
@@ -425,7 +422,7 @@ final class ChangeLog {
                             "At position " + position + " the log has " + described(change) + ", which cannot follow "
                                     + (standing == null ? "a key that is not there" : described(standing)),
                             witnesses.operations(),
-                            Map.of("position", position, "key", change.key()));
+                            Map.of("revision", position, "key", change.key()));
                 }
                 versions.add(change);
             }
@@ -472,14 +469,12 @@ final class ChangeLog {
             return low;
         }
 
-        @Nullable
-        Entry at(long position) {
+        @Nullable Entry at(long position) {
             int count = until(position);
             return count == 0 ? null : entries[count - 1];
         }
 
-        @Nullable
-        Entry after(long position) {
+        @Nullable Entry after(long position) {
             int count = until(position);
             return count == size ? null : entries[count];
         }

@@ -370,7 +370,7 @@ final class GapCheck {
         Operation response = history.get(step.index());
         Operation source = history.get(change.source());
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("position", step.revision());
+        details.put("revision", step.revision());
         details.put("key", change.key());
         details.put("failing", response.index());
         findings.add(

@@ -461,19 +461,19 @@ public final class Replay implements Checker {
 
         private CheckResult result() {
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
-            details.put("judged", judged);
-            details.put("positions", log.end());
+            details.put("responses", judged);
+            details.put("revisions", log.end());
             details.put("requests", requests);
             String nothing = spent;
             if (nothing != null) {
-                details.put("checked", "in part");
+                details.put("budgetExhausted", true);
             } else if (!log.complete()) {
                 nothing =
                         "no watch received all changes from the beginning, so there is nothing to compare the answers with";
             } else if (beyond > 0) {
                 nothing = beyond + " responses could be checked only in part, because no watch delivered revision "
                         + (log.end() + 1);
-                details.put("beyond", beyond);
+                details.put("partiallyChecked", beyond);
             } else if (judged == 0) {
                 nothing = "nothing was answered";
             } else {

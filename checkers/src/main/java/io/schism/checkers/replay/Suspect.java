@@ -84,7 +84,7 @@ final class Suspect {
         calls.forEach(witnesses::call);
         responses.forEach(witnesses::call);
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("position", revision);
+        details.put("revision", revision);
         details.put("failing", history.get(index).index());
         List<Long> shown = new ArrayList<>(revisions);
         if (key != null) {

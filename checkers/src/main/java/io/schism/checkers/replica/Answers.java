@@ -120,21 +120,21 @@ record Answers(
 
     /** These answers, as the details of a finding. */
     static Map<String, @Nullable Object> shown(Standing... standings) {
-        return Map.of("answers", Stream.of(standings).map(Answers::line).toList());
+        return Map.of("responses", Stream.of(standings).map(Answers::line).toList());
     }
 
     /** One answer, as a line of a table. */
     static Map<String, @Nullable Object> line(Standing standing) {
         Map<String, @Nullable Object> line = new LinkedHashMap<>();
         line.put("node", standing.node());
-        line.put("asked-ms", standing.occasion().asked() / 1_000_000);
-        line.put("answered-ms", standing.occasion().answered() / 1_000_000);
+        line.put("requestMs", standing.occasion().asked() / 1_000_000);
+        line.put("responseMs", standing.occasion().answered() / 1_000_000);
         if (standing.commit() == Standing.UNTOLD) {
             line.put("applied", standing.applied());
             return line;
         }
         line.put("term", standing.term());
-        line.put("leads", standing.leads() ? "yes" : "no");
+        line.put("isLeader", standing.leads());
         line.put("leader", standing.leader() == null ? "" : standing.leader());
         line.put("vote", standing.vote() == null ? "" : standing.vote());
         line.put("commit", standing.commit());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * been compared after the run.
  */
 record Copies(Answers answers) {
-    static final String NAME = "copies";
+    static final String NAME = "state-hashes";
 
     private record State(long restores, long position, long base) {}
 
@@ -56,8 +56,8 @@ record Copies(Answers answers) {
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("positions-compared", compared);
-        details.put("last-position", last == null ? null : last.position());
+        details.put("revisionsCompared", compared);
+        details.put("lastRevision", last == null ? null : last.position());
         return findings.result(
                 details,
                 last == null ? missing() : null,

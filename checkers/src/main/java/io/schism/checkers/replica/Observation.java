@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one node said when it was asked about itself, or that it said nothing. Times are nanoseconds since the start of the run. Immutable.
  */
-@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "says")
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
-    @JsonSubTypes.Type(value = Observation.Standing.class, name = "standing"),
-    @JsonSubTypes.Type(value = Observation.Copy.class, name = "copy"),
-    @JsonSubTypes.Type(value = Observation.Place.class, name = "place"),
-    @JsonSubTypes.Type(value = Observation.Silence.class, name = "nothing")
+    @JsonSubTypes.Type(value = Observation.Standing.class, name = "status"),
+    @JsonSubTypes.Type(value = Observation.Copy.class, name = "hash"),
+    @JsonSubTypes.Type(value = Observation.Place.class, name = "revision"),
+    @JsonSubTypes.Type(value = Observation.Silence.class, name = "no-response")
 })
 public sealed interface Observation {
     /** The node that was asked. */
@@ -33,7 +33,10 @@ public sealed interface Observation {
      * @param answered after the answer had come, or was given up
      * @param atRest true when the run was over: all faults healed, no client left
      */
-    record Occasion(@JsonProperty("time") long asked, long answered, boolean atRest) {
+    record Occasion(
+            @JsonProperty("time") long asked,
+            @JsonProperty("responseTime") long answered,
+            boolean atRest) {
         public Occasion {
             if (answered < asked) {
                 throw new IllegalArgumentException("an answer (" + answered + ") before its question (" + asked + ")");
@@ -55,7 +58,7 @@ public sealed interface Observation {
             String node,
             @JsonUnwrapped Occasion occasion,
             boolean coherent,
-            boolean leads,
+            @JsonProperty("isLeader") boolean leads,
             long term,
             @JsonSetter(nulls = Nulls.SET) @Nullable String vote,
             @JsonSetter(nulls = Nulls.SET) @Nullable String leader,
@@ -77,7 +80,12 @@ public sealed interface Observation {
      * @param position of which the digest is: a log index or a revision
      * @param base what the digest begins at; only digests with equal bases can be compared
      */
-    record Copy(String node, @JsonUnwrapped Occasion occasion, long position, long base, long digest)
+    record Copy(
+            String node,
+            @JsonUnwrapped Occasion occasion,
+            @JsonProperty("revision") long position,
+            long base,
+            @JsonProperty("hash") long digest)
             implements Observation {
         public Copy {
             Objects.requireNonNull(node, "node");
@@ -92,7 +100,11 @@ public sealed interface Observation {
      * @param applied index of the last entry applied
      * @param position where the copy is after exactly that entry: a revision
      */
-    record Place(String node, @JsonUnwrapped Occasion occasion, long applied, long position) implements Observation {
+    record Place(
+            String node,
+            @JsonUnwrapped Occasion occasion,
+            long applied,
+            @JsonProperty("revision") long position) implements Observation {
         public Place {
             Objects.requireNonNull(node, "node");
             Objects.requireNonNull(occasion, "occasion");
@@ -105,7 +117,11 @@ public sealed interface Observation {
      * @param question what it was asked
      * @param why what came instead
      */
-    record Silence(String node, @JsonUnwrapped Occasion occasion, Question question, String why)
+    record Silence(
+            String node,
+            @JsonUnwrapped Occasion occasion,
+            @JsonProperty("request") Question question,
+            @JsonProperty("error") String why)
             implements Observation {
         public Silence {
             Objects.requireNonNull(node, "node");
@@ -118,8 +134,10 @@ public sealed interface Observation {
     /** What a node is asked. */
     enum Question {
         /** For a {@link Standing}. */
+        @JsonProperty("status")
         STANDING,
         /** For a {@link Copy}. */
+        @JsonProperty("hash")
         COPY
     }
 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaConsistency implements Checker {
     /** Its name. */
-    public static final String NAME = "consistency-of-replicas";
+    public static final String NAME = "replica-consistency";
 
     private final List<Observation> observations;
 
@@ -80,9 +80,9 @@ public final class ReplicaConsistency implements Checker {
             List<Standing> said = answers.standings(node);
             Map<String, @Nullable Object> line = new LinkedHashMap<>();
             line.put("node", node);
-            line.put("answers", (long) said.size());
+            line.put("responses", (long) said.size());
             line.put(
-                    "silences",
+                    "noResponses",
                     answers.silences().stream()
                             .filter(silence -> silence.node().equals(node))
                             .count());
@@ -183,7 +183,7 @@ public final class ReplicaConsistency implements Checker {
                 }
             }
             return findings.result(
-                    Map.of("answers", judged),
+                    Map.of("responses", judged),
                     answers.missingStandings(),
                     "no node had applied what it did not know to be committed");
         }

@@ -29,7 +29,7 @@ record Terms(Answers answers, Faults troubles) {
                 .mapToLong(node -> check(answers.coherent(node), findings))
                 .sum();
         return findings.result(
-                Map.of("answers", judged),
+                Map.of("responses", judged),
                 null,
                 "no node's term went back and none changed its vote, in " + judged + " answers"
                         + answers.withoutTerms());

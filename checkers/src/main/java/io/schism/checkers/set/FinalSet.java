@@ -218,7 +218,7 @@ public final class FinalSet implements Checker {
             details.put("duplicated", findings.count("duplicated"));
             details.put("unexpected", findings.count("unexpected"));
             details.put("recovered", recovered);
-            details.put("unjudged", unjudged);
+            details.put("unchecked", unjudged);
             return details;
         }
     }

@@ -180,7 +180,7 @@ public final class SetFull implements Checker {
         private Map<String, @Nullable Object> details(Element element, double latency) {
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
             details.put("element", element.value);
-            details.put("latencyMillis", latency);
+            details.put("latencyMs", latency);
             details.put("failing", history.get(element.lastAbsent).index());
             return details;
         }
@@ -226,8 +226,8 @@ public final class SetFull implements Checker {
             details.put("duplicated", findings.count("duplicated"));
             details.put("unexpected", findings.count("unexpected"));
             details.put("neverRead", neverRead);
-            details.put("stableLatenciesMillis", distribution(stableLatencies));
-            details.put("lostLatenciesMillis", distribution(lostLatencies));
+            details.put("stableLatenciesMs", distribution(stableLatencies));
+            details.put("lostLatenciesMs", distribution(lostLatencies));
             return details;
         }
 

@@ -115,7 +115,7 @@ final class Anomalies {
         if (present.stream().noneMatch(options.forbidden()::contains)) {
             return CheckResult.unknown(checker, why);
         }
-        return result(transactions, present, 0, 0, Map.of("cutShort", why), "; not looked at further: " + why);
+        return result(transactions, present, 0, 0, Map.of("incompleteReason", why), "; not looked at further: " + why);
     }
 
     private CheckResult result(

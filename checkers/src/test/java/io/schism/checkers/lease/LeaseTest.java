@@ -105,7 +105,7 @@ class LeaseTest {
                 + " 1 ok keep-alive {\"at\":9,\"term\":" + term + "} @64 ~ 1 invoke read 3 @65 ~"
                 + " 1 ok read {\"at\":9,\"missing\":[0,1,2]} @66");
         assertThat(result.verdict()).as(result.reason()).isEqualTo(expected);
-        assertThat(result.details()).containsEntry("renewedByOldLeaders", byOldLeaders);
+        assertThat(result.details()).containsEntry("renewedByStaleLeaders", byOldLeaders);
         if (expected == Verdict.INVALID) {
             assertThat(result.reason())
                     .isEqualTo("process 1 renewed 3 of the 3 keys, whose leases had been revoked 1 ms"

@@ -38,7 +38,7 @@ class ReplicaConsistencyTest {
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
         assertThat(result.parts())
                 .extracting(CheckResult::checker)
-                .containsExactly("terms", "leaders", "applied", "copies");
+                .containsExactly("terms", "leaders", "applied", "state-hashes");
         assertThat(result.reason()).contains("all 3 nodes hold the same copy at position 100");
     }
 
@@ -307,7 +307,7 @@ class ReplicaConsistencyTest {
         }
 
         assertThat(result().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(result().parts()).extracting(CheckResult::checker).containsExactly("copies");
+        assertThat(result().parts()).extracting(CheckResult::checker).containsExactly("state-hashes");
 
         copy("n2", 100, 0, 8);
 

@@ -73,7 +73,7 @@ class SetFullTest {
         assertThat(result.details())
                 .containsEntry("stale", 1L)
                 .containsEntry("lost", 1L)
-                .extractingByKeys("stableLatenciesMillis", "lostLatenciesMillis")
+                .extractingByKeys("stableLatenciesMs", "lostLatenciesMs")
                 .containsExactly(
                         Map.of("0.0", 20.0, "0.5", 20.0, "0.95", 20.0, "0.99", 20.0, "1.0", 20.0),
                         Map.of("0.0", 25.0, "0.5", 25.0, "0.95", 25.0, "0.99", 25.0, "1.0", 25.0));

@@ -115,7 +115,8 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
         private record Printed(
                 String reason,
                 String directory,
-                @JsonProperty("contradicted_at") @Nullable Long contradictedAt) {}
+
+                @JsonProperty("firstViolationNanos") @Nullable Long contradictedAt) {}
 
         boolean convicted() {
             return exit == ExitCode.INVALID.number();

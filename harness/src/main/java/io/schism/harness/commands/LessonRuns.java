@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine;
 
 /** Carries out the experiments of lessons, and shows where a run is. Ctrl-C ends a run and the lesson. */
@@ -68,7 +69,8 @@ final class LessonRuns implements Play.Laboratory {
     }
 
     private String where(RunProgress progress) {
-        return phrases.say("phase." + progress.phase().toString().replace(' ', '-')) + " "
+        return phrases.say("phase."
+                        + progress.phase().name().toLowerCase(Locale.ROOT).replace('_', '-')) + " "
                 + progress.inPhase().toSeconds() + " s";
     }
 }

@@ -162,10 +162,10 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("verdict", verdict(outcome).word());
         object.put("reason", outcome.result().reason());
-        outcome.result().contradictedAt().ifPresent(time -> object.put("contradicted_at", time));
+        outcome.result().contradictedAt().ifPresent(time -> object.put("firstViolationNanos", time));
         RunStore.open(outcome.directory())
                 .readBugLabel()
-                .ifPresent(label -> object.put(label.confirmed() ? "known_bug" : "resembles", label.id()));
+                .ifPresent(label -> object.put(label.confirmed() ? "knownBug" : "resembles", label.id()));
         object.put("directory", outcome.directory().toString());
         object.put("seed", outcome.record().info().seed());
         object.put("operations", outcome.record().history().invocations());

@@ -152,6 +152,9 @@ record Matrix(
     record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional<Double> errors) {
         private static final Pattern PERCENTAGE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?%");
 
+        /** An exceeded limit: its key in the file, and the message for people. */
+        record Exceeded(String id, String message) {}
+
         @JsonCreator
         static Limits of(
                 @JsonProperty("p99") @Nullable String p99,
@@ -164,26 +167,25 @@ record Matrix(
         }
 
         /** The first limit that these figures exceed: {@code p99 was 3 s, over the limit of 2 s}. */
-        Optional<String> exceeded(Map<String, Double> figures) {
+        Optional<Exceeded> exceeded(Map<String, Double> figures) {
             return exceeded("p99", p99, figures.get(NightRun.P99))
                     .or(() -> exceeded("outage", outage, figures.get(NightRun.OUTAGE)))
                     .or(() -> tooManyErrors(figures.get(NightRun.ERRORS)));
         }
 
-        private Optional<String> tooManyErrors(@Nullable Double share) {
+        private Optional<Exceeded> tooManyErrors(@Nullable Double share) {
             double percent = share == null ? 0 : share * 100;
             return errors.filter(most -> percent > most)
                     .map(most -> String.format(
-                            Locale.ROOT,
-                            "errors without a fault were %.2f %%, over the limit of %s %%",
-                            percent,
-                            most));
+                            Locale.ROOT, "errors without a fault were %.2f %%, over the limit of %s %%", percent, most))
+                    .map(message -> new Exceeded("errors", message));
         }
 
-        private static Optional<String> exceeded(String name, Optional<Duration> limit, @Nullable Double millis) {
+        private static Optional<Exceeded> exceeded(String name, Optional<Duration> limit, @Nullable Double millis) {
             return limit.filter(most -> millis != null && millis > most.toMillis())
                     .map(most -> name + " was " + Amounts.millis(millis) + ", over the limit of "
-                            + Amounts.duration(most.toNanos()));
+                            + Amounts.duration(most.toNanos()))
+                    .map(message -> new Exceeded(name, message));
         }
 
         private static Double percentage(String text) {

@@ -354,7 +354,7 @@ public final class Night {
         Map<String, Double> figures = directory == null
                 ? Map.of()
                 : NightRun.figures(RunStore.open(directory).readVerdict().orElse(null));
-        Optional<String> exceeded = ended.verdict() == Verdict.INVALID
+        Optional<Matrix.Limits.Exceeded> exceeded = ended.verdict() == Verdict.INVALID
                 ? Optional.empty()
                 : matrix.limits().exceeded(figures);
         return new NightRun(
@@ -366,8 +366,8 @@ public final class Night {
                 started,
                 ended.took().toMillis(),
                 ended.verdict(),
-                exceeded.orElse(ended.reason()),
-                exceeded.map(what -> "limit: " + what.split(" ", 2)[0]).orElse(ended.anomaly()),
+                exceeded.map(Matrix.Limits.Exceeded::message).orElse(ended.reason()),
+                exceeded.map(limit -> "limit: " + limit.id()).orElse(ended.anomaly()),
                 directory == null ? "" : folder.path().relativize(directory).toString(),
                 figures,
                 directory == null ? List.of() : happened(planned, directory),

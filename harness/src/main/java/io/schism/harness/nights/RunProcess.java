@@ -283,7 +283,7 @@ public final class RunProcess {
 
     private static Optional<String> kind(CheckResult part) {
         return part.details().containsKey("not")
-                ? Optional.of("contradicting transactions")
+                ? Optional.of("isolation-anomaly")
                 : part.evidence().stream().findFirst().map(Evidence::title);
     }
 }

@@ -93,16 +93,16 @@ final class RunVerdict {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("planned", summary.planned());
         details.put("begun", summary.begun());
-        details.put("proved", summary.proved());
+        details.put("verified", summary.proved());
         details.put("healed", summary.healed());
         details.put("skipped", summary.skipped());
-        details.put("without-effect", summary.unproved());
+        details.put("unverified", summary.unproved());
         Map<String, @Nullable Object> latencies = new LinkedHashMap<>();
         summary.latencies().keySet().forEach(family -> latencies.put(family, summary.medianMillis(family)));
-        details.put("median-injection-ms", latencies);
+        details.put("medianInjectionMs", latencies);
         Map<String, @Nullable Object> slowest = new LinkedHashMap<>();
         summary.latencies().keySet().forEach(family -> slowest.put(family, summary.slowestMillis(family)));
-        details.put("slowest-injection-ms", slowest);
+        details.put("maxInjectionMs", slowest);
         details.put(
                 "problems", summary.problems().stream().map(Problem::sentence).toList());
         boolean complete = summary.sound() && missing.isEmpty();

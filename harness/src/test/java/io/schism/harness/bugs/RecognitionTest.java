@@ -251,7 +251,7 @@ class RecognitionTest {
         CheckResult invalid = CheckResult.of("replay", Verdict.INVALID, "a violation", Map.of());
 
         run.writeVerdict(invalid, List.of(), new BugLabel("some-bug", true, "it fits", "upgrade"));
-        assertThat(run.verdictFile()).content().contains("known_bug", "some-bug");
+        assertThat(run.verdictFile()).content().contains("knownBug", "some-bug");
         assertThat(Recognition.of(run).bug()).isEqualTo("some-bug");
 
         run.writeVerdict(invalid, List.of(), new BugLabel("some-bug", false, "the version differs", "upgrade"));

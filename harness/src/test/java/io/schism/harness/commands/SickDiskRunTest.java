@@ -169,7 +169,7 @@ final class SickDiskRunTest {
         }
         List<String> proofs = read(run.get().resolve("faults.jsonl"))
                 .lines()
-                .filter(line -> line.contains("\"event\":\"evidence\"") && line.contains("\"happened\":true"))
+                .filter(line -> line.contains("\"event\":\"evidence\"") && line.contains("\"verified\":true"))
                 .toList();
         return Stream.of(1, 2, 3)
                 .allMatch(id -> proofs.stream().anyMatch(line -> line.startsWith("{\"id\":" + id + ",")));

@@ -42,7 +42,8 @@ class MatrixTest {
         assertThat(matrix.limits().p99()).contains(Duration.ofSeconds(2));
         assertThat(matrix.limits().exceeded(Map.of(NightRun.ERRORS, 0.005))).isEmpty();
         assertThat(matrix.limits().exceeded(Map.of(NightRun.ERRORS, 0.0123)))
-                .contains("errors without a fault were 1.23 %, over the limit of 0.5 %");
+                .contains(new Matrix.Limits.Exceeded(
+                        "errors", "errors without a fault were 1.23 %, over the limit of 0.5 %"));
     }
 
     @ParameterizedTest

@@ -55,7 +55,7 @@ final class DiskFaultsTest {
         List<String> faults = Files.readAllLines(outcome.directory().resolve("faults.jsonl"));
         for (int id = 1; id <= 5; id++) {
             String start = "{\"id\":" + id + ",\"event\":\"evidence\"";
-            assertThat(faults).anyMatch(line -> line.startsWith(start) && line.contains("\"happened\":true"));
+            assertThat(faults).anyMatch(line -> line.startsWith(start) && line.contains("\"verified\":true"));
         }
         assertNothingIsLeft(outcome);
     }
@@ -101,7 +101,7 @@ final class DiskFaultsTest {
         assertThat(Files.readAllLines(outcome.directory().resolve("faults.jsonl")))
                 .filteredOn(line -> line.contains("\"event\":\"evidence\""))
                 .isNotEmpty()
-                .allMatch(line -> line.contains("\"happened\":true") && line.contains("\"standing\":"));
+                .allMatch(line -> line.contains("\"verified\":true") && line.contains("\"nodeStatus\":"));
         assertNothingIsLeft(outcome);
     }
 

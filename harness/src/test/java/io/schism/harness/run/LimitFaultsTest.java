@@ -59,7 +59,7 @@ final class LimitFaultsTest {
         List<String> faults = Files.readAllLines(outcome.directory().resolve("faults.jsonl"));
         for (int id = 1; id <= 4; id++) {
             String start = "{\"id\":" + id + ",\"event\":\"evidence\"";
-            assertThat(faults).anyMatch(line -> line.startsWith(start) && line.contains("\"happened\":true"));
+            assertThat(faults).anyMatch(line -> line.startsWith(start) && line.contains("\"verified\":true"));
             String end = "{\"id\":" + id + ",\"event\":\"healed\"";
             assertThat(faults).anyMatch(line -> line.startsWith(end));
         }

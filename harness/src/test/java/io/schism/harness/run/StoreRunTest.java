@@ -36,7 +36,7 @@ class StoreRunTest {
         CheckResult replay = replay(store(system).faults("none").timeLimit(Duration.ofSeconds(6)));
 
         assertThat(replay.verdict()).as(replay.reason()).isEqualTo(Verdict.VALID);
-        assertThat((Long) replay.details().get("judged")).isPositive();
+        assertThat((Long) replay.details().get("responses")).isPositive();
     }
 
     /** No fault is needed: one node after the other lags a little. */

@@ -143,7 +143,7 @@ record DamagedFiles(Node node, Damage damage, long seed, Controls controls) impl
             measures.put("node", node.name());
             measures.put("damage", done.sentence());
             measures.put("bytes", done.changed());
-            measures.put("standing", standing);
+            measures.put("nodeStatus", standing);
             return new Proof(done.changed() > 0, done.sentence() + "; " + node + " " + standing, measures);
         }
 

@@ -34,7 +34,7 @@ final class MemberViews {
         return new Proof(
                 !showing.isEmpty(),
                 "members were " + before + " and are " + now + " as known to " + told.keySet(),
-                Map.of("before", names(before), "now", names(now), "known by", names(told.keySet())));
+                Map.of("before", names(before), "now", names(now), "knownBy", names(told.keySet())));
     }
 
     private static List<String> names(Collection<Node> nodes) {

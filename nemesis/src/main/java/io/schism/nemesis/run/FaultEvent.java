@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -49,11 +48,14 @@ public record FaultEvent(
     /** What happened in one word: {@code begun}. */
     @JsonProperty
     public String event() {
-        return what.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+        return what.event();
     }
 
     /** What can happen to a planned fault. */
-    public sealed interface What permits Planned, Skipped, Begun, Evidence, Healed, Problem {}
+    public sealed interface What permits Planned, Skipped, Begun, Evidence, Healed, Problem {
+        /** Returns the stable id of the event. */
+        String event();
+    }
 
     /** It is in the plan; comes once for every fault, before the run begins, or when it is aimed. */
     public record Planned(
@@ -62,13 +64,23 @@ public record FaultEvent(
             long seed,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> parameters)
             implements What {
+        @Override
+        public String event() {
+            return "planned";
+        }
+
         public Planned(PlannedFault fault) {
             this(fault.at(), fault.hold(), fault.seed(), fault.parameters());
         }
     }
 
     /** It was left out: there was nobody left to hit without taking the quorum, or the run ended first. */
-    public record Skipped(String why) implements What {}
+    public record Skipped(@JsonProperty("reason") String why) implements What {
+        @Override
+        public String event() {
+            return "skipped";
+        }
+    }
 
     /**
      * It is in force.
@@ -86,6 +98,11 @@ public record FaultEvent(
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Node> down,
             @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Link> cut)
             implements What {
+        @Override
+        public String event() {
+            return "begun";
+        }
+
         public Begun {
             before = Collections.unmodifiableMap(new LinkedHashMap<>(before));
         }
@@ -107,7 +124,16 @@ public record FaultEvent(
     }
 
     /** It was measured; {@code measures} are the numbers behind the sentence. */
-    public record Evidence(boolean happened, String sentence, Map<String, Object> measures) implements What {
+    public record Evidence(
+            @JsonProperty("verified") boolean happened,
+            @JsonProperty("message") String sentence,
+            @JsonProperty("measurements") Map<String, Object> measures)
+            implements What {
+        @Override
+        public String event() {
+            return "evidence";
+        }
+
         public Evidence(Proof proof) {
             this(proof.happened(), proof.sentence(), proof.measures());
         }
@@ -120,6 +146,11 @@ public record FaultEvent(
      * @param attempts how often healing was tried
      */
     public record Healed(Duration latency, int attempts) implements What {
+        @Override
+        public String event() {
+            return "healed";
+        }
+
         /** The latency in milliseconds, for people who read the file. */
         @JsonProperty
         public double millis() {

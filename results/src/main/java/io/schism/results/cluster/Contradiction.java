@@ -68,7 +68,7 @@ record Contradiction(
             if (call.completion() != null) {
                 boolean failing = details.get("failing") instanceof Number line
                         && line.longValue() == call.completion().index();
-                boolean position = details.get("position") instanceof Number at
+                boolean position = details.get("revision") instanceof Number at
                         && position(call) == at.longValue()
                         && reads(call.invocation());
                 if (failing || position) {

@@ -35,7 +35,7 @@ public record Exposures(
         List<FaultWindow> faults,
         List<RoleChange> roles,
         @Nullable Long snapshots) implements Checker {
-    private static final String NAME = "exposures";
+    private static final String NAME = "coverage";
     /** So many situations are named in a sentence. */
     private static final int NAMED = 3;
 

@@ -47,7 +47,7 @@ final class PowerLoss {
     /** The store went on from an older state, and gave the same positions to other changes. */
     Optional<Cause> positionsGivenTwice() {
         if (!facts.contradiction().title().equals("members-disagree")
-                || !(facts.contradiction().details().get("position") instanceof Number position)) {
+                || !(facts.contradiction().details().get("revision") instanceof Number position)) {
             return Optional.empty();
         }
         List<Long> told = facts.contradiction().calls().stream()

@@ -19,11 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,8 +29,6 @@ public final class RunDiagram {
     /** What is shown before and after the contradiction, as a part of it, and at least. */
     private static final double MARGIN = 0.12;
 
-    private static final Pattern CLOCK =
-            Pattern.compile("((?:monotonic )?clock) of (\\S+) is (\\d{1,15}) ms (ahead|behind)");
     private static final int LONGEST_WORDS = 120;
     private static final long LEAST_MARGIN = 250_000_000;
 
@@ -167,14 +162,12 @@ public final class RunDiagram {
 
     /** How far the clock of this node was off, as it was read back. */
     private static String clock(FaultWindow fault, String node) {
-        Matcher reading = CLOCK.matcher(fault.evidence());
-        while (reading.find()) {
-            if (reading.group(2).equals(node)) {
-                long nanos = TimeUnit.MILLISECONDS.toNanos(Long.parseLong(reading.group(3)));
-                return reading.group(1) + " " + Amounts.duration(nanos) + " " + reading.group(4);
-            }
+        if (!(fault.measures().get(node) instanceof Long nanos)) {
+            return fault.name();
         }
-        return fault.name();
+        return (fault.variant().equals("monotonic-drift") ? "monotonic clock " : "clock ")
+                + Amounts.duration(Math.abs(nanos))
+                + (nanos < 0 ? " behind" : " ahead");
     }
 
     private static long healed(FaultWindow fault, long end) {
@@ -227,7 +220,7 @@ public final class RunDiagram {
     private String positioned(Operation invocation, Map<?, ?> answer) {
         if (answer.get("changes") instanceof List<?> changes) {
             Object position =
-                    contradiction == null ? null : contradiction.details().get("position");
+                    contradiction == null ? null : contradiction.details().get("revision");
             List<String> there = changes.stream()
                     .flatMap(change ->
                             change instanceof List<?> parts && parts.size() > 1 ? Stream.of(parts) : Stream.empty())

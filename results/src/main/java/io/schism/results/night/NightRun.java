@@ -1,5 +1,6 @@
 package io.schism.results.night;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -45,20 +46,20 @@ import org.jspecify.annotations.Nullable;
  */
 public record NightRun(
         int number,
-        String place,
+        @JsonProperty("target") String place,
         String workload,
         List<String> faults,
         List<String> arguments,
         Instant started,
-        long milliseconds,
+        @JsonProperty("durationMs") long milliseconds,
 
         @JsonSerialize(nullsUsing = Failed.class) @JsonDeserialize(converter = VerdictOfWord.class) @Nullable Verdict verdict,
 
         String reason,
         String anomaly,
         String directory,
-        Map<String, Double> figures,
-        List<String> happened,
+        @JsonProperty("metrics") Map<String, Double> figures,
+        @JsonProperty("verifiedFaults") List<String> happened,
         Explanation explanation) {
     /**
      * Why a run broke a promise.
@@ -68,7 +69,11 @@ public record NightRun(
      * @param why why the failure was taken for this bug
      * @param mend how to avoid the bug
      */
-    public record Explanation(String cause, String bug, String why, String mend) {
+    public record Explanation(
+            String cause,
+            String bug,
+            @JsonProperty("reason") String why,
+            @JsonProperty("workaround") String mend) {
         public static final Explanation NONE = new Explanation("", "", "", "");
     }
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsoleSummary {
     /** A detail of a checker with figures that a user wants to see after every run, as a sentence. */
-    private static final String IN_SHORT = "inShort";
+    private static final String IN_SHORT = "summary";
 
     private static final int INDENT = 8;
     private static final int WIDTH = 80;

@@ -1,5 +1,6 @@
 package io.schism.results.store;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.schism.checkers.history.Stalls;
 import io.schism.nemesis.schedule.Aliases;
 import io.schism.nemesis.schedule.FaultLabel;
@@ -19,7 +20,7 @@ final class FaultLog {
     private FaultLog() {}
 
     /** A line as it is read. What its event does not tell is null or empty. */
-    private record Told(
+    record Told(
             long id,
             String event,
             long time,
@@ -31,9 +32,9 @@ final class FaultLog {
             @Nullable Double millis,
             List<String> down,
             List<Link> cut,
-            @Nullable Boolean happened,
-            String sentence,
-            @Nullable Map<String, Object> measures,
+            @JsonProperty("verified") @Nullable Boolean happened,
+            @JsonProperty("message") String sentence,
+            @JsonProperty("measurements") @Nullable Map<String, Object> measures,
             String problem) {}
 
     /**

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -82,7 +83,7 @@ public final class Json {
     /** The record in this text; empty when there is none, as in a line that a crash has torn. */
     public static <T> Optional<T> read(String text, Class<T> type) {
         try {
-            return Optional.ofNullable(MAPPER.readValue(text, type));
+            return Optional.ofNullable(MAPPER.treeToValue(upgraded(text, type), type));
         } catch (JsonProcessingException damaged) {
             return Optional.empty();
         }
@@ -103,11 +104,17 @@ public final class Json {
                 .with(
                         DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-                .readValue(text);
+                .treeToValue(upgraded(text, type), type);
         if (record == null) {
             throw new JsonParseException(null, "there is nothing in it");
         }
         return record;
+    }
+
+    private static JsonNode upgraded(String text, Class<?> type) throws JsonProcessingException {
+        JsonNode tree = MAPPER.readValue(text, JsonNode.class);
+        LegacyKeys.upgrade(tree, type);
+        return tree;
     }
 
     private static String write(ObjectMapper mapper, @Nullable Object value) {

@@ -1,5 +1,6 @@
 package io.schism.results.store;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.schism.checkers.CheckResult;
 import io.schism.results.BugLabel;
 import io.schism.results.FaultWindow;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * empty.
  */
 public final class RunDirectory {
+    /** The version of the file formats, stored in {@code run.json} and {@code verdict.json}. Older runs have none. */
+    public static final int FORMAT_VERSION = 1;
+
     private static final int LONGEST_NAME = 80;
 
     private final Path path;
@@ -94,7 +98,7 @@ public final class RunDirectory {
 
     /** Writes or replaces {@code run.json}. */
     public void writeInfo(RunInfo info) {
-        AtomicFile.write(infoFile(), Json.indented(info) + "\n");
+        AtomicFile.write(infoFile(), Json.indented(new InfoFile(FORMAT_VERSION, info)) + "\n");
     }
 
     /**
@@ -159,6 +163,20 @@ public final class RunDirectory {
             safe.append(plain || (inner && !safe.isEmpty()) ? c : '-');
         }
         return safe.isEmpty() ? "unnamed" : safe.toString();
+    }
+
+    private record InfoFile(
+            int formatVersion, @JsonUnwrapped RunInfo run) {}
+
+    private record Header(long formatVersion) {}
+
+    /** Refuses a run in a newer format, whose files could be misread. */
+    void requireSupportedFormat() {
+        long version = read(infoFile(), Header.class).map(Header::formatVersion).orElse(0L);
+        if (version > FORMAT_VERSION) {
+            throw new RunStoreException(path + " has format version " + version
+                    + ", but this Schism reads only up to version " + FORMAT_VERSION + "; upgrade Schism");
+        }
     }
 
     private static <T> Optional<T> read(Path file, Class<T> type) {

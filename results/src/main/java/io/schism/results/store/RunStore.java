@@ -100,13 +100,15 @@ public final class RunStore {
     /**
      * A run anywhere on disk.
      *
-     * @throws RunStoreException when the directory holds neither {@code run.json} nor {@code history.jsonl}
+     * @throws RunStoreException when the directory holds neither {@code run.json} nor {@code history.jsonl}, or
+     *     has a newer format
      */
     public static RunDirectory open(Path path) {
         RunDirectory run = new RunDirectory(directoryOf(path));
         if (!isRun(run)) {
             throw new RunStoreException(path + " is not a run: it holds neither run.json nor history.jsonl");
         }
+        run.requireSupportedFormat();
         return run;
     }
 

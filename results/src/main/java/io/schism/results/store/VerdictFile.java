@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * {@code verdict.json}. The verdict comes first, so that lists of runs need not read the rest.
  *
+ * @param formatVersion {@link RunDirectory#FORMAT_VERSION}; 0 in older files
  * @param contradictedAt in nanoseconds, as in the history; null without a contradiction
  * @param knownBug the known bug that the run shows or resembles; null if there is none
  * @param notes findings beside the verdict, one sentence each
@@ -22,12 +23,11 @@ import org.jspecify.annotations.Nullable;
 record VerdictFile(
         Verdict verdict,
         String reason,
+        int formatVersion,
 
-        @JsonProperty("contradicted_at") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        Long contradictedAt,
+        @JsonProperty("firstViolationNanos") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long contradictedAt,
 
-        @JsonProperty("known_bug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-        BugLabel knownBug,
+        @JsonProperty("knownBug") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable BugLabel knownBug,
 
         List<String> notes,
         List<CheckResult> checkers) {
@@ -39,6 +39,7 @@ record VerdictFile(
         return new VerdictFile(
                 result.verdict(),
                 result.reason(),
+                RunDirectory.FORMAT_VERSION,
                 result.contradictedAt().isPresent()
                         ? (Long) result.contradictedAt().getAsLong()
                         : null,

@@ -1,15 +1,15 @@
 // Draws the settings of a cluster: the outage against the pause ridden out, and all of them as a map. Times are in milliseconds.
 (() => {
   "use strict";
-  const { settings, front, measured, chosen, pause } = page.data;
+  const { settings, front, measured, chosen, pauseMs: pause } = page.data;
   const words = millis => page.duration(millis * 1e6);
-  const name = setting => words(setting.heartbeat) + "/" + words(setting.electionTimeout);
-  const same = (a, b) => Boolean(a && b) && a.heartbeat === b.heartbeat && a.electionTimeout === b.electionTimeout;
+  const name = setting => words(setting.heartbeatMs) + "/" + words(setting.electionTimeoutMs);
+  const same = (a, b) => Boolean(a && b) && a.heartbeatMs === b.heartbeatMs && a.electionTimeoutMs === b.electionTimeoutMs;
   const works = settings.filter(setting => setting.works);
 
   function describe(setting) {
-    return name(setting) + " (simulated)\noutage " + words(setting.outageMedian) + ", one time in ten " + words(setting.outageP90)
-      + " or more\npauses up to " + words(setting.pauseRiddenOut) + " cost no election";
+    return name(setting) + " (simulated)\noutage " + words(setting.failoverP50Ms) + ", one time in ten " + words(setting.failoverP90Ms)
+      + " or more\npauses up to " + words(setting.toleratedPauseMs) + " cost no election";
   }
 
   function tell(selection, text) {
@@ -19,8 +19,8 @@
   function drawFront(element, width) {
     const left = 62, right = 30, top = 14, bottom = 300;
     const found = measured.map(each => ({ ...each, setting: settings.find(setting => same(setting, each)) })).filter(each => each.setting);
-    const longest = d3.max([...works.map(setting => setting.outageMedian), ...found.map(each => each.outageMedian)]);
-    const x = d3.scaleLinear([0, d3.max([pause, ...works.map(setting => setting.pauseRiddenOut)])], [left, width - right]).nice();
+    const longest = d3.max([...works.map(setting => setting.failoverP50Ms), ...found.map(each => each.failoverP50Ms)]);
+    const x = d3.scaleLinear([0, d3.max([pause, ...works.map(setting => setting.toleratedPauseMs)])], [left, width - right]).nice();
     const y = d3.scaleLinear([0, longest * 1.15], [bottom, top]).nice();
     const svg = d3.select(element).append("svg").attr("width", width).attr("height", bottom + 44).attr("role", "img")
       .attr("aria-label", "Median outage against the longest pause of the leader that costs no election");
@@ -32,28 +32,28 @@
     const leftward = x(pause) > width / 2;
     svg.append("text").attr("class", "fault-name").attr("x", x(pause) + (leftward ? -6 : 6)).attr("y", bottom - 8)
       .attr("text-anchor", leftward ? "end" : "start").text(words(pause) + " must be ridden out");
-    svg.append("path").attr("class", "tune-front").attr("d", d3.line(s => x(s.pauseRiddenOut), s => y(s.outageMedian))(front));
+    svg.append("path").attr("class", "tune-front").attr("d", d3.line(s => x(s.toleratedPauseMs), s => y(s.failoverP50Ms))(front));
     tell(svg.append("g").selectAll("circle").data(works).join("circle").attr("class", "tune-simulated")
-      .attr("cx", s => x(s.pauseRiddenOut)).attr("cy", s => y(s.outageMedian)).attr("r", 4), describe);
+      .attr("cx", s => x(s.toleratedPauseMs)).attr("cy", s => y(s.failoverP50Ms)).attr("r", 4), describe);
     const marks = svg.append("g").selectAll("g").data(found).join("g").attr("class", each => "tune-measured" + (same(each, chosen) ? " chosen" : ""))
-      .attr("transform", each => "translate(" + x(each.setting.pauseRiddenOut) + ",0)");
-    marks.append("line").attr("y1", each => y(each.outageMedianInterval.low ?? each.outageMedian))
-      .attr("y2", each => Math.max(top, y(each.outageMedianInterval.high ?? each.outageMedian)));
-    marks.append("rect").attr("x", -5).attr("y", each => y(each.outageMedian) - 5).attr("width", 10).attr("height", 10);
+      .attr("transform", each => "translate(" + x(each.setting.toleratedPauseMs) + ",0)");
+    marks.append("line").attr("y1", each => y(each.failoverP50IntervalMs.low ?? each.failoverP50Ms))
+      .attr("y2", each => Math.max(top, y(each.failoverP50IntervalMs.high ?? each.failoverP50Ms)));
+    marks.append("rect").attr("x", -5).attr("y", each => y(each.failoverP50Ms) - 5).attr("width", 10).attr("height", 10);
     // Above the front and to the left there is room, but for the first settings.
-    const first = each => x(each.setting.pauseRiddenOut) < left + 150;
-    marks.append("text").attr("x", each => first(each) ? 10 : -10).attr("y", each => y(each.outageMedian) + (first(each) ? 18 : -8))
+    const first = each => x(each.setting.toleratedPauseMs) < left + 150;
+    marks.append("text").attr("x", each => first(each) ? 10 : -10).attr("y", each => y(each.failoverP50Ms) + (first(each) ? 18 : -8))
       .attr("text-anchor", each => first(each) ? "start" : "end").text(each => name(each) + (same(each, chosen) ? ", chosen" : ""));
-    tell(marks, each => name(each) + " (measured)\n" + each.lostLeaders + " lost leaders: outage " + words(each.outageMedian) + ", one time in ten "
-      + words(each.outageP90) + " or more");
+    tell(marks, each => name(each) + " (measured)\n" + each.failovers + " lost leaders: outage " + words(each.failoverP50Ms) + ", one time in ten "
+      + words(each.failoverP90Ms) + " or more");
   }
 
   function drawSettings(element, width) {
     const left = 62, right = 14, row = 26, top = 4;
-    const elections = [...new Set(settings.map(setting => setting.electionTimeout))].sort(d3.ascending);
+    const elections = [...new Set(settings.map(setting => setting.electionTimeoutMs))].sort(d3.ascending);
     const share = setting => setting.heartbeatPercent, shares = [...new Set(settings.map(share))].sort(d3.ascending);
     const x = d3.scaleBand(elections, [left, width - right]).padding(0.06), bottom = top + shares.length * row;
-    const shade = d3.scaleLog([d3.min(works, s => s.outageMedian), d3.max(works, s => s.outageMedian)], [0.12, 0.75]);
+    const shade = d3.scaleLog([d3.min(works, s => s.failoverP50Ms), d3.max(works, s => s.failoverP50Ms)], [0.12, 0.75]);
     const svg = d3.select(element).append("svg").attr("width", width).attr("height", bottom + 44).attr("role", "img").attr("aria-label", "Median outage of all settings");
     shares.forEach((percent, line) => svg.append("text").attr("class", "quiet").attr("x", left - 8).attr("y", top + line * row + 17).attr("text-anchor", "end").text(percent + " %"));
     const every = Math.ceil(elections.length * 64 / (width - left - right));
@@ -61,11 +61,11 @@
       .attr("text-anchor", "middle").text(words(election)));
     svg.append("text").attr("class", "quiet").attr("x", width - right).attr("y", bottom + 36).attr("text-anchor", "end").text("election time-out; rows: heartbeat as its share");
     const cells = svg.append("g").selectAll("g").data(settings).join("g")
-      .attr("transform", s => "translate(" + x(s.electionTimeout) + "," + (top + shares.indexOf(share(s)) * row) + ")");
+      .attr("transform", s => "translate(" + x(s.electionTimeoutMs) + "," + (top + shares.indexOf(share(s)) * row) + ")");
     cells.append("rect").attr("class", s => "tune-cell" + (same(s, chosen) ? " chosen" : "")).attr("width", x.bandwidth()).attr("height", row - 3)
-      .attr("fill-opacity", s => s.works ? shade(s.outageMedian) : 0);
-    cells.filter(s => !s.works || s.pauseRiddenOut < pause).append("text").attr("class", "quiet").attr("x", x.bandwidth() / 2).attr("y", 16).attr("text-anchor", "middle").text("×");
-    cells.filter(s => s.works && s.pauseRiddenOut >= pause && x.bandwidth() > 46).append("text").attr("x", x.bandwidth() / 2).attr("y", 16).attr("text-anchor", "middle").text(s => words(s.outageMedian));
+      .attr("fill-opacity", s => s.works ? shade(s.failoverP50Ms) : 0);
+    cells.filter(s => !s.works || s.toleratedPauseMs < pause).append("text").attr("class", "quiet").attr("x", x.bandwidth() / 2).attr("y", 16).attr("text-anchor", "middle").text("×");
+    cells.filter(s => s.works && s.toleratedPauseMs >= pause && x.bandwidth() > 46).append("text").attr("x", x.bandwidth() / 2).attr("y", 16).attr("text-anchor", "middle").text(s => words(s.failoverP50Ms));
     tell(cells, describe);
   }
 

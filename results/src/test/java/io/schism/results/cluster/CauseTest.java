@@ -183,10 +183,10 @@ class CauseTest {
     void findsThePositionThatWasGivenAgainAfterAPowerFailure() {
         call(0, 20, 20.5, "changes", "a");
         call(1, 21, 21.5, "changes", "b");
-        assertThat(cause("members-disagree", Map.of("position", 49L), Map.of())).isEmpty();
+        assertThat(cause("members-disagree", Map.of("revision", 49L), Map.of())).isEmpty();
 
         faults.add(powerFailure(Map.of("n1", 7L, "n2", 8L, "n3", 9L)));
-        assertThat(cause("members-disagree", Map.of("position", 49L), Map.of()))
+        assertThat(cause("members-disagree", Map.of("revision", 49L), Map.of()))
                 .isEqualTo("n1, n2 and n3 lost power at 20.8 s and lost their unsynced writes; position 49, reported at"
                         + " 20.5 s, was another change at 21.5 s.");
     }

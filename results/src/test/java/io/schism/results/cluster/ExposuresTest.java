@@ -320,7 +320,7 @@ class ExposuresTest {
     void storesIdsAndReadsLegacyKeys() {
         assertThat(check().details()).containsKey("stale-leader-read").hasSize(Coverage.values().length);
 
-        CheckResult legacy = CheckResult.of("exposures", Verdict.VALID, "", Map.of("changes of leader", 4L));
+        CheckResult legacy = CheckResult.of("coverage", Verdict.VALID, "", Map.of("changes of leader", 4L));
         assertThat(Exposures.in(CheckResult.compose("run", List.of(legacy)))).contains("4 leader changes");
     }
 

@@ -29,11 +29,17 @@ class NightFolderTest {
             "explanation":{"cause":"","bug":"","why":"","mend":""},"arguments":[]}
             """;
 
+    private static final String FAILED_NOW = """
+            {"number":4,"target":"ratis, local","workload":"register","faults":[],"verdict":"failed","reason":"no disk",\
+            "anomaly":"","started":"2026-12-20T21:04:05Z","durationMs":9,"directory":"","metrics":{},"verifiedFaults":[],\
+            "explanation":{"cause":"","bug":"","reason":"","workaround":""},"arguments":[]}
+            """;
+
     @TempDir
     Path folder;
 
     @Test
-    void keepsRunsUnderTheSameNames() throws IOException {
+    void readsLegacyKeysAndWritesCurrentOnes() throws IOException {
         // Given two runs, and a line that a power failure tore
         Path file = folder.resolve("night.jsonl");
         Files.writeString(file, BROKEN + FAILED + "{\"number\":5,\"pla");
@@ -65,7 +71,7 @@ class NightFolderTest {
         assertThat(runs.get(1).word()).isEqualTo("failed");
         List<String> lines = Files.readAllLines(file);
         assertThat(lines).hasSize(5);
-        assertThat(Json.object(lines.get(4))).isEqualTo(Json.object(FAILED));
-        assertThat(night.runs()).hasSize(4);
+        assertThat(Json.object(lines.get(4))).isEqualTo(Json.object(FAILED_NOW));
+        assertThat(night.runs()).hasSize(4).element(2).isEqualTo(broken);
     }
 }

@@ -122,7 +122,7 @@ class RunStoreTest {
                         "{'id':1,'event':'begun','time':6,'fault':'kill','variant':'one','name':'kill n4',"
                                 + "'targets':['n4'],'latency':3500000,'late':0,'before':{},'down':['n4'],'millis':3.5}",
                         "{'id':1,'event':'evidence','time':7,'fault':'kill','variant':'one','name':'kill n4',"
-                                + "'targets':['n4'],'happened':true,'sentence':'4711 is gone','measures':{'pid':4711}}",
+                                + "'targets':['n4'],'verified':true,'message':'4711 is gone','measurements':{'pid':4711}}",
                         "{'id':1,'event':'healed','time':16,'fault':'kill','variant':'one','name':'kill n4',"
                                 + "'targets':['n4'],'latency':0,'attempts':1,'millis':0.0}",
                         "{'id':2,'event':'begun','time':20,'fault':'pause','variant':'','name':'pause n1',"

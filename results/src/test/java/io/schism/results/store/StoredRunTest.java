@@ -131,7 +131,7 @@ class StoredRunTest {
                         "statistics",
                         "availability",
                         "answers",
-                        "consistency-of-replicas",
+                        "replica-consistency",
                         "nemesis");
         CheckResult linearizable = result.parts().get(0);
         assertThat(result.reason()).isEqualTo("linearizable: " + linearizable.reason());
@@ -193,13 +193,19 @@ class StoredRunTest {
     }
 
     @Test
-    void writesTheSameFilesAgain() throws IOException {
+    void writesTheSameContentInTheCurrentFormat() throws IOException {
         RunDirectory copy = new RunDirectory(directory);
 
         copy.writeInfo(run.readInfo().orElseThrow());
         copy.writeVerdict(run.readVerdict().orElseThrow(), run.readNotes());
 
-        assertThat(copy.infoFile()).hasSameTextualContentAs(run.infoFile());
-        assertThat(copy.verdictFile()).hasSameTextualContentAs(run.verdictFile());
+        assertThat(copy.infoFile())
+                .hasContent(Files.readString(run.infoFile()).replaceFirst("\n", "\n  \"formatVersion\" : 1,\n"));
+        assertThat(copy.readVerdict()).isEqualTo(run.readVerdict());
+        assertThat(copy.readNotes()).isEqualTo(run.readNotes());
+        assertThat(copy.verdictFile())
+                .content()
+                .contains("\"formatVersion\" : 1", "\"message\"")
+                .doesNotContain("contradicted_at", "\"contradiction\"");
     }
 }

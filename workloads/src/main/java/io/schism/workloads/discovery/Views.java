@@ -57,9 +57,9 @@ final class Views implements Checker {
             }
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        details.put("views-compared", compared);
+        details.put("viewsCompared", compared);
         details.put("followers", (long) asked.size());
-        details.put("caught-up", (long) caughtUp.size());
+        details.put("caughtUp", (long) caughtUp.size());
         return findings.result(
                 details,
                 nothing(asked, caughtUp),

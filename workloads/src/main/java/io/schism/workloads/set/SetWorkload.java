@@ -88,7 +88,8 @@ public final class SetWorkload implements SessionWorkload {
                         "nothing about the system. This is a lesson: the mistake is in the client, and shows when a node has received a"
                                 + " snapshot (`ratis`, with a small `snapshot-threshold`)",
                         "",
-                        "");
+                        "",
+                        true);
         };
     }
 

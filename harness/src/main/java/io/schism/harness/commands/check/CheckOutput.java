@@ -163,7 +163,7 @@ interface CheckOutput {
         private static void write(JsonGenerator generator, Evidence evidence) throws IOException {
             generator.writeStartObject();
             generator.writeStringField("title", evidence.title());
-            generator.writeStringField("contradiction", evidence.contradiction());
+            generator.writeStringField("message", evidence.contradiction());
             generator.writeArrayFieldStart("operations");
             for (Operation operation : evidence.operations()) {
                 OperationJson.write(generator, operation);

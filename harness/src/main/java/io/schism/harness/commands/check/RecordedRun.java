@@ -57,7 +57,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
             HistoryOptions reading = ordered ? options.withOrder(HistoryOptions.Order.LINES) : options;
             return new RecordedRun(path, run, reading.withTolerateTornEnd(true));
         } catch (RunStoreException e) {
-            throw new UsageException(e.getMessage() + "; give a run directory or a history file");
+            throw new UsageException(e.getMessage() + (at(path) ? "" : "; give a run directory or a history file"));
         }
     }
 

@@ -82,14 +82,14 @@ record ElectionForecast(
         object.put("simulated", true);
         object.put("conditions", conditions);
         object.put("trials", trials);
-        object.put("outageMillis", millis(outages.served()));
-        object.put("detectedMillis", millis(outages.detected()));
-        object.put("electedMillis", millis(outages.elected()));
+        object.put("failoverMs", millis(outages.served()));
+        object.put("detectionMs", millis(outages.detected()));
+        object.put("electionMs", millis(outages.elected()));
         object.put("severalCandidates", outages.severalRounds());
         object.put("neverRecovered", outages.givenUp());
-        object.put("pauseRiddenOutMillis", riddenOut.toNanos() / 1e6);
+        object.put("toleratedPauseMs", riddenOut.toNanos() / 1e6);
         if (pause != null) {
-            object.put("pauseMillis", pause.toNanos() / 1e6);
+            object.put("pauseMs", pause.toNanos() / 1e6);
             object.put("pauseCostsElection", elections);
         }
         return Json.line(object) + "\n";

@@ -301,10 +301,10 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     private Map<String, @Nullable Object> data() {
         Map<String, @Nullable Object> data = new LinkedHashMap<>();
         data.put("verdict", found.verdict().word());
-        data.put("answer", answer());
+        data.put("reason", answer());
         data.put("software", software);
         data.put("conditions", conditions());
-        data.put("pause", TuneJson.millis(found.pause()));
+        data.put("pauseMs", TuneJson.millis(found.pause()));
         data.put("chosen", recommended().map(TuneJson::of).orElse(null));
         data.put(
                 "flags",

@@ -70,8 +70,8 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, 
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
             object.put("verdict", judgement.verdict().word());
             object.put("findings", judgement.findings());
-            object.put("heartbeatMillis", check.timeouts().heartbeat().toMillis());
-            object.put("electionTimeoutMillis", check.timeouts().election().toMillis());
+            object.put("heartbeatMs", check.timeouts().heartbeat().toMillis());
+            object.put("electionTimeoutMs", check.timeouts().election().toMillis());
             object.put("software", seen == null ? null : seen.software);
             object.put("measured", seen == null ? null : TuneJson.of(seen.measured));
             object.put("simulated", seen == null ? null : TuneJson.of(seen.simulated));

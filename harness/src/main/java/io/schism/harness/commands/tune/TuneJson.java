@@ -15,47 +15,47 @@ final class TuneJson {
 
     static Map<String, @Nullable Object> of(Measurement measured) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        object.put("heartbeat", millis(measured.timeouts().heartbeat()));
-        object.put("electionTimeout", millis(measured.timeouts().election()));
+        object.put("heartbeatMs", millis(measured.timeouts().heartbeat()));
+        object.put("electionTimeoutMs", millis(measured.timeouts().election()));
         object.putAll(figures(measured));
         return object;
     }
 
     static Map<String, @Nullable Object> figures(Measurement measured) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        object.put("lostLeaders", measured.lost().size());
+        object.put("failovers", measured.lost().size());
         if (!measured.isEmpty()) {
             Spread outages = measured.outages();
-            object.put("outageMedian", millis(outages.median()));
-            object.put("outageMedianInterval", interval(outages.interval(50)));
-            object.put("outageP90", millis(outages.percentile(90)));
-            object.put("outageP90Interval", interval(outages.interval(90)));
-            object.put("outageLongest", millis(outages.longest()));
-            object.put("noticedMedian", millis(measured.median(Measurement.LostLeader::noticed)));
-            object.put("electedMedian", millis(measured.median(Measurement.LostLeader::elected)));
+            object.put("failoverP50Ms", millis(outages.median()));
+            object.put("failoverP50IntervalMs", interval(outages.interval(50)));
+            object.put("failoverP90Ms", millis(outages.percentile(90)));
+            object.put("failoverP90IntervalMs", interval(outages.interval(90)));
+            object.put("failoverMaxMs", millis(outages.longest()));
+            object.put("detectionP50Ms", millis(measured.median(Measurement.LostLeader::noticed)));
+            object.put("electionP50Ms", millis(measured.median(Measurement.LostLeader::elected)));
         }
         object.put("pauses", measured.pauses());
         object.put("pausesWithElection", measured.pauses() == 0 ? null : (Object) measured.pausesWithElection());
-        object.put("needlessElections", measured.needless());
+        object.put("spuriousElections", measured.needless());
         object.put("problem", measured.problem().orElse(null));
         object.put("consistency", measured.consistency().verdict().word());
         object.put("consistencyReason", measured.consistency().reason());
-        object.put("operationsJudged", measured.consistency().operations());
+        object.put("operationsChecked", measured.consistency().operations());
         return object;
     }
 
     static Map<String, @Nullable Object> of(Forecast simulated) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        object.put("heartbeat", millis(simulated.timeouts().heartbeat()));
-        object.put("electionTimeout", millis(simulated.timeouts().election()));
+        object.put("heartbeatMs", millis(simulated.timeouts().heartbeat()));
+        object.put("electionTimeoutMs", millis(simulated.timeouts().election()));
         object.put(
                 "heartbeatPercent",
                 Math.round(100.0
                         * simulated.timeouts().heartbeat().toNanos()
                         / simulated.timeouts().election().toNanos()));
-        object.put("outageMedian", millis(simulated.median()));
-        object.put("outageP90", millis(simulated.ninetieth()));
-        object.put("pauseRiddenOut", millis(simulated.riddenOut()));
+        object.put("failoverP50Ms", millis(simulated.median()));
+        object.put("failoverP90Ms", millis(simulated.ninetieth()));
+        object.put("toleratedPauseMs", millis(simulated.riddenOut()));
         object.put("works", simulated.works());
         return object;
     }

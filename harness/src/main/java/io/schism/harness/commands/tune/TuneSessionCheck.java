@@ -86,10 +86,10 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("verdict", judgement.verdict().word());
         object.put("findings", judgement.findings());
-        object.put("sessionTimeoutMillis", check.session().toMillis());
-        object.put("pauseMillis", check.pause().toMillis());
+        object.put("sessionTimeoutMs", check.session().toMillis());
+        object.put("pauseMs", check.pause().toMillis());
         if (found != null) {
-            object.put("grantedMillis", found.granted().toMillis());
+            object.put("grantedMs", found.granted().toMillis());
             for (Trouble trouble : Trouble.of(check.pause())) {
                 Ended ended = found.ended(trouble);
                 object.put(

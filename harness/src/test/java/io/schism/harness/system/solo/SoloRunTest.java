@@ -29,7 +29,7 @@ class SoloRunTest {
         assertThat(outcome.result().parts())
                 .filteredOn(part -> part.checker().equals("nemesis"))
                 .singleElement()
-                .satisfies(part -> assertThat(part.details().get("proved")).isNotEqualTo(0));
+                .satisfies(part -> assertThat(part.details().get("verified")).isNotEqualTo(0));
         assertThat(outcome.record().info().configuration()).containsEntry("system", "solo");
     }
 

@@ -54,11 +54,12 @@ record ProtocolChecker(List<Mistake> mistakes, long messages, long lost, List<St
         String storm = each > STORM && unserved > 0
                 ? " This storm of messages is the likely reason why " + unserved + " operations got no answer."
                 : "";
-        details.put("inShort", traffic + storm + exceptions());
+        details.put("summary", traffic + storm + exceptions());
         details.put("messagesBetweenNodes", messages);
-        details.put("messagesAnOperation", Math.round(each * 100) / 100.0);
+        details.put("messagesPerOperation", Math.round(each * 100) / 100.0);
         details.put("messagesLost", lost);
-        details.put("mistakes", mistakes.stream().map(ProtocolChecker::words).toList());
+        details.put(
+                "protocolErrors", mistakes.stream().map(ProtocolChecker::words).toList());
         List<Mistake> grave = mistakes.stream()
                 .filter(mistake -> mistake.weight() == Weight.GRAVE)
                 .toList();

@@ -40,7 +40,7 @@ record SuccessShare(double least, long cutOff) implements Checker {
                         share,
                         least == Math.rint(least) ? Long.toString((long) least) : Double.toString(least),
                         cutOff == 0 ? "" : " (without " + cutOff + " that faults held back)"),
-                Map.of("succeeded", succeeded, "requests", all, "heldBack", cutOff));
+                Map.of("succeeded", succeeded, "requests", all, "excluded", cutOff));
     }
 
     /** Counts the requests that were open during a stall of the harness and did not succeed. */

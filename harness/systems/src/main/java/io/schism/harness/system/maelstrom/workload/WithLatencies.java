@@ -20,12 +20,12 @@ record WithLatencies(SetFull set) implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         CheckResult result = set.check(history, budget);
-        if (!(result.details().get("stableLatenciesMillis") instanceof Map<?, ?> latencies) || latencies.isEmpty()) {
+        if (!(result.details().get("stableLatenciesMs") instanceof Map<?, ?> latencies) || latencies.isEmpty()) {
             return result;
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>(result.details());
         details.put(
-                "inShort",
+                "summary",
                 String.format(
                         Locale.ROOT,
                         "Until every reader had an element: median %.0f ms, 95 %% within %.0f ms, longest %.0f ms.",

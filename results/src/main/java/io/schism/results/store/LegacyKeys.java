@@ -1,0 +1,143 @@
+package io.schism.results.store;
+
+import static java.util.Map.entry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.schism.checkers.replica.Observation;
+import io.schism.results.night.NightRun;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Translates the keys and ids of files that were written before format version 1. Every table maps an old spelling to
+ * the current one, so an old spelling must never be reused. The old ids of coverage items are in {@link
+ * io.schism.nemesis.Coverage}.
+ */
+final class LegacyKeys {
+    private static final Map<String, String> VERDICT =
+            Map.of("contradicted_at", "firstViolationNanos", "known_bug", "knownBug");
+    private static final Map<String, String> EVIDENCE = Map.of("contradiction", "message");
+    private static final Map<String, String> CHECKERS =
+            Map.of("exposures", "coverage", "consistency-of-replicas", "replica-consistency", "copies", "state-hashes");
+    private static final Map<String, String> DETAILS = Map.ofEntries(
+            entry("answered", "responses"),
+            entry("answered-ms", "responseMs"),
+            entry("answers", "responses"),
+            entry("asked-ms", "requestMs"),
+            entry("beyond", "partiallyChecked"),
+            entry("caught-up", "caughtUp"),
+            entry("cutShort", "incompleteReason"),
+            entry("diedEarly", "expiredEarly"),
+            entry("firstWrong", "firstInvalid"),
+            entry("heldBack", "excluded"),
+            entry("heldByTwo", "overlappingHolds"),
+            entry("inShort", "summary"),
+            entry("judged", "responses"),
+            entry("last-position", "lastRevision"),
+            entry("lastRight", "lastValid"),
+            entry("latencyMillis", "latencyMs"),
+            entry("leads", "isLeader"),
+            entry("lostLatenciesMillis", "lostLatenciesMs"),
+            entry("median-injection-ms", "medianInjectionMs"),
+            entry("messagesAnOperation", "messagesPerOperation"),
+            entry("mistakes", "protocolErrors"),
+            entry("outlived", "expiredLate"),
+            entry("position", "revision"),
+            entry("positions", "revisions"),
+            entry("positions-compared", "revisionsCompared"),
+            entry("proved", "verified"),
+            entry("renewedByOldLeaders", "renewedByStaleLeaders"),
+            entry("silences", "noResponses"),
+            entry("slowest-injection-ms", "maxInjectionMs"),
+            entry("stableLatenciesMillis", "stableLatenciesMs"),
+            entry("unjudged", "unchecked"),
+            entry("views-compared", "viewsCompared"),
+            entry("wentBack", "regressions"),
+            entry("without-effect", "unverified"));
+    private static final Map<String, String> FAULT_EVENT =
+            Map.of("happened", "verified", "sentence", "message", "measures", "measurements", "why", "reason");
+    private static final Map<String, String> MEASUREMENTS =
+            Map.of("nanos without syncs", "unsyncedNanos", "known by", "knownBy", "standing", "nodeStatus");
+    private static final Map<String, String> OBSERVATION = Map.of(
+            "says",
+            "type",
+            "answered",
+            "responseTime",
+            "leads",
+            "isLeader",
+            "position",
+            "revision",
+            "digest",
+            "hash",
+            "question",
+            "request",
+            "why",
+            "error");
+    private static final Map<String, String> OBSERVATION_TYPES =
+            Map.of("standing", "status", "copy", "hash", "place", "revision", "nothing", "no-response");
+    private static final Map<String, String> CAMPAIGN_RUN =
+            Map.of("place", "target", "milliseconds", "durationMs", "figures", "metrics", "happened", "verifiedFaults");
+    private static final Map<String, String> EXPLANATION = Map.of("why", "reason", "mend", "workaround");
+    private static final Map<String, String> ANOMALIES = Map.of("contradicting transactions", "isolation-anomaly");
+
+    private LegacyKeys() {}
+
+    /** Rewrites, in place, an object that is about to be read as the given type. Current files are left as they are. */
+    static void upgrade(JsonNode object, Class<?> type) {
+        if (type == VerdictFile.class && !object.has("formatVersion")) {
+            renameKeys(object, VERDICT);
+            object.path("checkers").forEach(LegacyKeys::upgradeChecker);
+        } else if (type == FaultLog.Told.class) {
+            renameKeys(object, FAULT_EVENT);
+            renameKeys(object.path("measurements"), MEASUREMENTS);
+        } else if (type == Observation.class && object.has("says")) {
+            renameKeys(object, OBSERVATION);
+            renameValue(object, "type", OBSERVATION_TYPES);
+            renameValue(object, "request", OBSERVATION_TYPES);
+        } else if (type == NightRun.class && object instanceof ObjectNode run && run.has("place")) {
+            renameKeys(run, CAMPAIGN_RUN);
+            renameKeys(run.path("explanation"), EXPLANATION);
+            String[] ids = run.path("anomaly").asText().split(": ", 2);
+            String checker = CHECKERS.getOrDefault(ids[0], ids[0]);
+            run.put("anomaly", ids.length == 1 ? checker : checker + ": " + ANOMALIES.getOrDefault(ids[1], ids[1]));
+        }
+    }
+
+    private static void upgradeChecker(JsonNode result) {
+        renameValue(result, "checker", CHECKERS);
+        upgradeDetails(result.path("details"));
+        for (JsonNode evidence : result.path("evidence")) {
+            renameKeys(evidence, EVIDENCE);
+            upgradeDetails(evidence.path("details"));
+        }
+        result.path("parts").forEach(LegacyKeys::upgradeChecker);
+    }
+
+    /** Renames the keys of details and of their table rows. Nested objects are keyed by data and stay as they are. */
+    private static void upgradeDetails(JsonNode details) {
+        renameKeys(details, DETAILS);
+        for (JsonNode value : details) {
+            if (value.isArray()) {
+                value.forEach(row -> renameKeys(row, DETAILS));
+            }
+        }
+    }
+
+    private static void renameKeys(JsonNode node, Map<String, String> names) {
+        if (node instanceof ObjectNode object) {
+            Map<String, JsonNode> renamed = new LinkedHashMap<>();
+            for (Map.Entry<String, JsonNode> member : object.properties()) {
+                renamed.put(names.getOrDefault(member.getKey(), member.getKey()), member.getValue());
+            }
+            object.removeAll().setAll(renamed);
+        }
+    }
+
+    private static void renameValue(JsonNode node, String key, Map<String, String> names) {
+        String current = names.get(node.path(key).asText());
+        if (current != null && node instanceof ObjectNode object) {
+            object.put(key, current);
+        }
+    }
+}
