@@ -2,6 +2,8 @@ package io.schism.checkers.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +35,8 @@ public record Operation(
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object key,
         @Nullable Object value,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Object error,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String node,
+
+        @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable String node,
 
         @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ErrorKind declaredErrorKind) {
     /** The process number of faults; never paired, never judged. */
