@@ -18,8 +18,7 @@ import picocli.CommandLine.Option;
 /** {@code schism bench}: measures throughput; without a subcommand, that of the systems. */
 @Command(
         name = "bench",
-        description =
-                "Measure throughput: of systems with and without the harness (bench systems, the default), or of the engine alone.",
+        description = "Measure the throughput of systems (the default) or of the engine alone.",
         subcommands = {SystemBenchmarkCommand.class, BenchCommand.EngineCommand.class})
 final class BenchCommand extends Subcommand {
     @Override
@@ -31,8 +30,8 @@ final class BenchCommand extends Subcommand {
     @Command(
             name = "engine",
             sortOptions = false,
-            description =
-                    "Measure the throughput and latency of the engine, with a client that does nothing. The history is written to disk.",
+            description = "Measure the throughput and latency of the engine with a no-op client, including writing the "
+                    + "history to disk.",
             footer = {
                 "",
                 "For comparison: Jepsen's tests require 10,000 operations per second at concurrency 1,024; its authors report 18,000."
@@ -42,19 +41,19 @@ final class BenchCommand extends Subcommand {
                 names = "--concurrency",
                 split = ",",
                 paramLabel = "N",
-                description = "Numbers of processes to measure with; 1,10,100,1024 by default.")
+                description = "Client counts to measure (default: 1,10,100,1024).")
         private List<Integer> concurrency = List.of(1, 10, 100, 1024);
 
-        @Option(names = "--time", paramLabel = "TIME", description = "How long each measurement takes; 3s by default.")
+        @Option(names = "--time", paramLabel = "TIME", description = "Duration of each measurement (default: 3s).")
         private Duration time = Duration.ofSeconds(3);
 
-        @Option(names = "--warm-up", paramLabel = "TIME", description = "How long to warm up first; 3s by default.")
+        @Option(names = "--warm-up", paramLabel = "TIME", description = "Warm-up time (default: 3s).")
         private Duration warmUp = Duration.ofSeconds(3);
 
         @Option(
                 names = "--directory",
                 paramLabel = "DIR",
-                description = "Where to write the histories; the temporary directory by default.")
+                description = "Directory for the histories (default: the temporary directory).")
         private Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
         @Override

@@ -28,33 +28,35 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "bugs",
         description = {
-            "Reproduce known bugs in released software. For each bug, the same run without the bug (the healthy twin) must pass.",
-            "A bug may need several runs until it shows. The healthy twin must pass the first time."
+            "Reproduce known bugs in released software, each with a control run that must pass.",
+            "Reproducing a bug may take several attempts. The control run must pass on its first attempt."
         },
         footer = {
             "",
-            "Exit codes: 0 all as expected, 1 not all as expected, 2 stopped or unknown, 64 wrong usage, 70 a bug could not be tried.",
-            "A bug of etcd needs the version that --list NAME shows. If it is missing, you are told how to get it.",
-            "A hunted bug has not shown in any run yet, so either result is as expected.",
-            "Ctrl-C ends the command; the current run is not counted."
+            "Exit codes: 0 all as expected, 1 unexpected result, 2 interrupted or unknown, 64 usage "
+                    + "error, 70 a bug could not be run.",
+            "An etcd bug needs the version shown by --list NAME; if it is missing, the error explains how"
+                    + " to install it.",
+            "For a bug that has never been reproduced, either result counts as expected.",
+            "Ctrl-C stops the command and discards the current run."
         })
 final class BugsCommand extends Subcommand {
-    @Parameters(paramLabel = "NAME", arity = "0..*", description = "Names of bugs; all by default.")
+    @Parameters(paramLabel = "NAME", arity = "0..*", description = "Bugs to reproduce (default: all).")
     private List<String> names = List.of();
 
-    @Option(names = "--list", description = "List the bugs, one per line; with NAME, show everything known about them.")
+    @Option(names = "--list", description = "List the bugs; with NAME, show their details.")
     private boolean list;
 
     @Option(
             names = "--attempts",
             paramLabel = "N",
-            description = "How many runs at most until the bug shows; depends on the bug by default.")
+            description = "Maximum number of runs to reproduce a bug (default: depends on the bug).")
     private @Nullable Integer attempts;
 
     @Option(
             names = "--repeat",
             paramLabel = "N",
-            description = "Make exactly N runs with the seeds 1 to N, and measure how often the bug shows.")
+            description = "Run exactly N times, with seeds 1 to N, and report the reproduction rate.")
     private @Nullable Integer repeat;
 
     @Option(
@@ -63,7 +65,7 @@ final class BugsCommand extends Subcommand {
             description = "Use this workload, such as store, instead of the bug's own.")
     private @Nullable String workload;
 
-    @Option(names = "--runs", paramLabel = "DIR", description = "Directory for the runs; runs by default.")
+    @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @Override

@@ -35,29 +35,22 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Exit codes: 0 done (also when Docker is not running), 64 wrong usage, 70 something could not be removed from Docker."
+            "Exit codes: 0 done (also when Docker is not running), 64 usage error, 70 something could not be removed from Docker."
         })
 final class CleanCommand extends Subcommand {
     private static final List<String> NODE_DATA = List.of("disks", "data");
 
-    @Option(
-            names = "--run",
-            paramLabel = "NAME",
-            description = "Only clean up after this run; after all runs by default.")
+    @Option(names = "--run", paramLabel = "NAME", description = "Clean up only this run (default: all runs).")
     private Optional<String> run = Optional.empty();
 
     @Option(
             names = "--runs",
             paramLabel = "DIR",
             defaultValue = "runs",
-            description = "Directory of the runs; runs by default.")
+            description = "Directory for runs (default: ./runs).")
     private Path runs = Path.of("runs");
 
-    @Option(
-            names = "--hosts",
-            split = ",",
-            paramLabel = "LIST",
-            description = "Also clean up on these machines of --env ssh.")
+    @Option(names = "--hosts", split = ",", paramLabel = "LIST", description = "Also clean up these SSH hosts.")
     private List<String> hosts = List.of();
 
     @Override

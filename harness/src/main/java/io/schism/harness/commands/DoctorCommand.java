@@ -30,7 +30,7 @@ final class DoctorCommand extends Subcommand {
     @Option(
             names = "--binary",
             paramLabel = "PATH",
-            description = "The etcd program: a path, a name, or a version such as 3.5; etcd by default.")
+            description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd).")
     private @Nullable String program;
 
     @Option(
@@ -43,13 +43,13 @@ final class DoctorCommand extends Subcommand {
             names = "--hosts",
             split = ",",
             paramLabel = "LIST",
-            description = "The machines of --env ssh, as your ssh knows them.")
+            description = "SSH hosts for --env ssh. See docs/environments.md.")
     private List<String> hosts = List.of();
 
     @Option(names = "--all", description = "Also show which faults work here, for each system and environment.")
     private boolean all;
 
-    @Option(names = "--json", description = "Print one JSON object per line, for programs.")
+    @Option(names = "--json", description = "Print one JSON object per line.")
     private boolean json;
 
     @Override

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {
             "",
-            "Exit codes: 0 the lesson worked, 2 the problem did not show, 64 wrong usage, 70 stopped or could not run."
+            "Exit codes: 0 the lesson worked, 2 the problem did not show, 64 usage error, 70 stopped or could not run."
         })
 final class LearnCommand extends Subcommand {
     static final int WIDTH = 96;
@@ -44,20 +44,19 @@ final class LearnCommand extends Subcommand {
     @Parameters(paramLabel = "LESSON", arity = "0..1", description = "The number of a lesson.")
     private @Nullable Integer number;
 
-    @Option(names = "--yes", description = "Play without questions; no points are counted.")
+    @Option(names = "--yes", description = "Skip the questions; no points are awarded.")
     private boolean yes;
 
     @Option(
             names = "--lang",
             paramLabel = "LANG",
-            description =
-                    "en or zh (Chinese); by default the language of this machine if there is one, otherwise English.")
+            description = "en or zh (default: the machine's language if supported, otherwise en).")
     private @Nullable String language;
 
-    @Option(names = "--reset", description = "Delete all points.")
+    @Option(names = "--reset", description = "Reset your score.")
     private boolean reset;
 
-    @Option(names = "--runs", paramLabel = "DIR", description = "Where the runs are kept; ./runs by default.")
+    @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @Override

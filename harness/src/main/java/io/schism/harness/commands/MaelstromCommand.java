@@ -22,11 +22,11 @@ import picocli.CommandLine.Spec;
         name = "maelstrom",
         mixinStandardHelpOptions = true,
         description = {
-            "Test your own nodes with the command line of Maelstrom, as in Gossip Glomers.",
+            "Test your own nodes using Maelstrom's command line, as in Gossip Glomers.",
             "For example: ./schism maelstrom test -w echo --bin ./echo.py"
         },
         subcommands = {MaelstromCommand.Test.class, ServeCommand.class},
-        footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 wrong usage, 70 harness error."})
+        footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 final class MaelstromCommand implements Runnable {
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -43,9 +43,9 @@ final class MaelstromCommand implements Runnable {
             abbreviateSynopsis = true,
             sortOptions = false,
             description = {
-                "Start nodes, let clients use them, and check what the clients saw. Arguments after -- go to your"
-                        + " program.",
-                "The options are Maelstrom's; ./schism test --system maelstrom has more faults."
+                "Start the nodes, run a workload, and check the history. Arguments after -- are passed to "
+                        + "your program.",
+                "The options are Maelstrom's; ./schism test --system maelstrom supports more faults."
             })
     static final class Test extends Subcommand {
         /** Nodes when nobody says how many. */
@@ -55,93 +55,87 @@ final class MaelstromCommand implements Runnable {
                 names = "--bin",
                 required = true,
                 paramLabel = "FILE",
-                description = "Your program; one process is a node.")
+                description = "Your program; each node is one process.")
         @SuppressWarnings("NullAway.Init") // picocli sets it
         private Path program;
 
         @Option(
                 names = {"-w", "--workload"},
                 paramLabel = "NAME",
-                description = "What clients do; ${DEFAULT-VALUE} by default.")
+                description = "Client workload (default: lin-kv).")
         private String workload = "lin-kv";
 
-        @Option(names = "--node-count", paramLabel = "N", description = "How many nodes; 5 by default.")
+        @Option(names = "--node-count", paramLabel = "N", description = "Cluster size (default: 5).")
         private @Nullable Integer nodeCount;
 
-        @Option(
-                names = "--time-limit",
-                paramLabel = "SECONDS",
-                description = "How long clients send requests; 60 by default.")
+        @Option(names = "--time-limit", paramLabel = "SECONDS", description = "Duration of the workload (default: 60).")
         private BigDecimal timeLimit = BigDecimal.valueOf(60);
 
-        @Option(names = "--rate", paramLabel = "N", description = "Requests per second in total; 5 by default.")
+        @Option(names = "--rate", paramLabel = "N", description = "Total requests per second (default: 5).")
         private double rate = 5;
 
         @Option(
                 names = "--concurrency",
                 paramLabel = "N",
-                description =
-                        "Clients at the same time, such as 10, or 2n for two per node; ${DEFAULT-VALUE} by default.")
+                description = "Concurrent clients, such as 10, or 2n for two per node (default: 1n).")
         private String concurrency = "1n";
 
         @Option(
                 names = "--nemesis",
                 split = ",",
                 paramLabel = "FAULTS",
-                description = "Faults, separated by commas: partition, kill, pause; none by default.")
+                description = "Comma-separated faults: partition, kill, pause (default: none).")
         private List<String> faults = List.of();
 
         @Option(
                 names = "--nemesis-interval",
                 paramLabel = "SECONDS",
-                description = "Mean time between two faults; 10 by default.")
+                description = "Mean time between faults (default: 10).")
         private BigDecimal interval = BigDecimal.TEN;
 
         @Option(
                 names = "--availability",
                 paramLabel = "SHARE",
-                description = "The share of requests that must succeed: total, or a number from 0 to 1.")
+                description = "Fraction of requests that must succeed: total, or a number from 0 to 1.")
         private @Nullable String availability;
 
         @Option(
                 names = "--consistency-models",
                 paramLabel = "MODELS",
-                description = "What transactions must keep, separated by commas; ${DEFAULT-VALUE} by default.")
+                description = "Comma-separated consistency models for transactions (default: strict-serializable).")
         private String models = "strict-serializable";
 
-        @Option(names = "--latency", paramLabel = "MILLIS", description = "Mean latency between nodes; 0 by default.")
+        @Option(names = "--latency", paramLabel = "MILLIS", description = "Mean latency between nodes (default: 0).")
         private long latency;
 
         @Option(
                 names = "--latency-dist",
                 paramLabel = "TYPE",
-                description = "constant, uniform or exponential; ${DEFAULT-VALUE} by default.")
+                description = "Latency distribution: constant (default), uniform or exponential.")
         private String distribution = "constant";
 
         @Option(
                 names = "--topology",
                 paramLabel = "NAME",
-                description =
-                        "The neighbours in broadcast: line, grid, tree, tree2, tree3, tree4 or total; ${DEFAULT-VALUE}"
-                                + " by default.")
+                description = "Broadcast topology: line, grid (default), tree, tree2, tree3, tree4 or total.")
         private String topology = "grid";
 
         @Option(
                 names = "--key-count",
                 paramLabel = "N",
-                description = "How many keys transactions use at a time; 6 by default.")
+                description = "Number of keys that transactions use at a time (default: 6).")
         private @Nullable Integer keys;
 
         @Option(
                 names = "--max-txn-length",
                 paramLabel = "N",
-                description = "The most operations in a transaction; 4 by default.")
+                description = "Maximum number of operations per transaction (default: 4).")
         private int longest = 4;
 
         @Option(
                 names = "--max-writes-per-key",
                 paramLabel = "N",
-                description = "The most writes of transactions to a key; 16 by default.")
+                description = "Maximum number of writes per key (default: 16).")
         private int writes = 16;
 
         @Option(names = "--log-stderr", description = "Show what nodes write to standard error.")
@@ -156,13 +150,10 @@ final class MaelstromCommand implements Runnable {
         @Option(
                 names = "--test-count",
                 paramLabel = "N",
-                description = "Make up to N runs, and stop at the first that is invalid.")
+                description = "Run up to N times; stop at the first invalid run.")
         private int count = 1;
 
-        @Option(
-                names = "--seed",
-                paramLabel = "N",
-                description = "Seed of the random numbers; Maelstrom has no such option.")
+        @Option(names = "--seed", paramLabel = "N", description = "Random seed (not an option in Maelstrom).")
         private @Nullable Long seed;
 
         @Option(

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -41,7 +42,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
         mixinStandardHelpOptions = true,
         versionProvider = Main.Versions.class,
         description = "Split your cluster, then check its history.",
-        footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 wrong usage, 70 harness error."})
+        footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 public final class Main implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(
             TestCommand.class,
@@ -75,8 +76,9 @@ public final class Main implements Runnable {
             names = "--plugin",
             paramLabel = "PATH",
             description = {
-                "Your own system, for --system: a jar, a folder of classes, or a Maven project's folder target.",
-                "MyStore in it is --system my-store."
+                "Load your own systems or faults from a jar, a class directory, or the target directory of a "
+                        + "Maven project.",
+                "A class MyStore becomes --system my-store."
             })
     void with(String path) {
         try {
@@ -114,6 +116,9 @@ public final class Main implements Runnable {
             CommandSpec known = CommandSpec.create();
             known.usageMessage().description(command.description());
             line.addSubcommand(command.name(), wanted.test(command.name()) ? type : known);
+        }
+        if (wanted.test("test")) {
+            TestHelp.showCommon(Objects.requireNonNull(line.getSubcommands().get("test")));
         }
         line.registerConverter(Duration.class, new DurationConverter());
         line.setCaseInsensitiveEnumValuesAllowed(true);

@@ -28,47 +28,48 @@ import picocli.CommandLine.ParentCommand;
         name = "nightly",
         subcommands = NightlyMergeCommand.class,
         description = {
-            "Test through the night: every workload on every system, version and environment of this machine, with all faults that"
-                    + " work here. The result is one page: what failed, how to repeat it, and how much the passed runs prove.",
-            "To continue an interrupted night, start the same command again."
+            "Run a test campaign over all available workloads, systems, versions, environments and " + "faults.",
+            "The report lists failures, commands to reproduce them, and coverage. Run the same command "
+                    + "again to resume an interrupted campaign."
         },
         footer = {
             "",
-            "Exit codes: 0 valid; 1 a promise was broken; 2 unknown: a run could not be decided, the canary was not found, or not all was"
-                    + " tested that was asked for."
+            "Exit codes: 0 valid, 1 invalid, 2 unknown (a run was inconclusive, the canary bug was not "
+                    + "detected, or part of the matrix was not tested)."
         })
 final class NightlyCommand extends Subcommand {
     private static final Pattern SHARD = Pattern.compile("([1-9]\\d{0,3})/([1-9]\\d{0,3})");
     private static final Pattern SIZE = Pattern.compile("(\\d+)(MB|GB|TB)");
 
-    @Option(names = "--budget", paramLabel = "TIME", description = "How long the night may take; 8h by default.")
+    @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for the campaign (default: 8h).")
     private Duration budget = Duration.ofHours(8);
 
     @Option(
             names = "--keep",
             paramLabel = "SIZE",
-            description = "Above this size, only the summary of the oldest valid runs is kept; 20GB by default.")
+            description = "Disk quota. Above it, the oldest valid runs are reduced to their summaries (default: 20GB).")
     private String keep = "20GB";
 
     @Option(
             names = "--matrix",
             paramLabel = "FILE",
-            description = "A file that says what to test, instead of everything; see docs/nightly.md.")
+            description = "YAML file that selects targets, workloads and faults. See docs/nightly.md.")
     private Optional<Path> matrix = Optional.empty();
 
-    @Option(names = "--list", description = "Show what would be tested, and run nothing.")
+    @Option(names = "--list", description = "Show what would be tested, without running anything.")
     private boolean list;
 
     @Option(
             names = "--shard",
             paramLabel = "I/N",
-            description = "Run only part I of N, such as 1/3, to share a night between machines with the same systems.")
+            description = "Run only shard I of N, such as 1/3, to split a campaign across machines that have the same "
+                    + "systems.")
     private String shard = "1/1";
 
     @Option(
             names = "--runs",
             paramLabel = "DIR",
-            description = "Where runs are kept; ./runs by default. The night is DIR/night/DATE.")
+            description = "Write the campaign to DIR/night/DATE (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @ParentCommand

@@ -12,18 +12,18 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code schism nightly merge}: one night out of the parts of several machines. */
-@Command(name = "merge", description = "Merge the parts of a night that several machines ran with --shard.")
+@Command(name = "merge", description = "Merge the shards of a campaign that was run with --shard.")
 final class NightlyMergeCommand extends Subcommand {
     @Parameters(
             paramLabel = "DIR",
             arity = "1..*",
-            description = "The folders of the parts, such as runs/night/2026-12-17 of each machine.")
+            description = "Shard directories, such as runs/night/2026-12-17 from each machine.")
     private List<Path> parts = List.of();
 
     @Option(
             names = "--runs",
             paramLabel = "DIR",
-            description = "Where the merged night is kept; ./runs by default. It is DIR/night/DATE.")
+            description = "Write the merged campaign to DIR/night/DATE (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @Override

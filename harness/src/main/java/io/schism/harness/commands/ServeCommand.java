@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "serve",
         description = {
-            "Browse runs in a web browser: search them, open reports and files, compare two, see the trend.",
-            "Listens on 127.0.0.1 only and changes nothing. Ctrl-C ends it."
+            "Browse, search and compare runs in a web browser.",
+            "The server is read-only and listens on 127.0.0.1. Press Ctrl-C to stop it."
         })
 final class ServeCommand extends Subcommand {
     private static final int HIGHEST_PORT = 65_535;
@@ -28,14 +28,14 @@ final class ServeCommand extends Subcommand {
             names = "--runs",
             paramLabel = "DIR",
             defaultValue = "runs",
-            description = "Directory of the runs; runs by default.")
+            description = "Directory for runs (default: ./runs).")
     private Path runs = Path.of("runs");
 
     @Option(
             names = "--port",
             paramLabel = "N",
             defaultValue = "8080",
-            description = "Port; 8080 by default, 0 for any free one.")
+            description = "Port to listen on; 0 for any free port (default: 8080).")
     private int port = 8080;
 
     @Override

@@ -23,30 +23,28 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "shrink",
         description = {
-            "Shrink a failed run: find the fewest nodes, faults, seconds and clients that still fail, and print the steps to repeat it.",
-            "Each try is repeated, because runs depend on timing. To continue an interrupted search, start the same command again."
+            "Shrink a failing run to the fewest nodes, faults, seconds and clients that reproduce the " + "failure.",
+            "Each candidate is run several times, because failures depend on timing. Run the same command"
+                    + " again to resume an interrupted search."
         },
-        footer = {
-            "",
-            "Exit codes: 0 it was shrunk, 2 the run did not fail again or you stopped the search, 64 wrong usage, 70 harness error."
-        })
+        footer = {"", "Exit codes: 0 shrunk, 2 not reproduced or interrupted, 64 usage error, 70 harness error."})
 final class ShrinkCommand extends Subcommand {
-    @Parameters(paramLabel = "RUN", description = "The directory of an invalid run.")
+    @Parameters(paramLabel = "RUN", description = "Directory or report.html of an invalid run.")
     private Path run = Path.of("");
 
-    @Option(names = "--budget", paramLabel = "TIME", description = "How long it may take; 30m by default.")
+    @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for the search (default: 30m).")
     private Duration budget = Duration.ofMinutes(30);
 
     @Option(
             names = "--as-bug",
             paramLabel = "NAME",
-            description = "Also print the result as an entry for the list of known bugs (BugLedger), with this name.")
+            description = "Also print the result as Java source for a known bug with this name.")
     private @Nullable String bug;
 
     @Option(
             names = "--control",
             paramLabel = "KEY=VALUE",
-            description = "With --as-bug: a setting of the healthy run, which must pass; by default it has none.")
+            description = "With --as-bug: a setting for the control run, which must pass (default: none).")
     private Map<String, String> healthy = new LinkedHashMap<>();
 
     @ParentCommand

@@ -30,9 +30,9 @@ import picocli.CommandLine.Option;
         name = "systems",
         sortOptions = false,
         description = {
-            "Measure the throughput of systems, and how much of it the harness costs.",
-            "Runs the register workload without faults, as fast as possible, in three ways: by the harness, by a bare loop"
-                    + " through the same proxies, and by a bare loop without proxies between clients and nodes (straight)."
+            "Measure the throughput of systems and the overhead of the harness.",
+            "Runs the register workload without faults or rate limit in three modes: through the harness,"
+                    + " in a bare loop through the same proxies, and in a bare loop without proxies."
         },
         footer = {
             "",
@@ -53,13 +53,13 @@ final class SystemBenchmarkCommand extends Subcommand {
             .map(SystemType::name)
             .toList();
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the system; see test --help.")
+    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "System setting; see test --help-all.")
     private Map<String, String> settings = Map.of();
 
     @Option(
             names = "--binary",
             paramLabel = "PATH",
-            description = "The etcd program: a path, a name on the PATH, or a version such as 3.5; etcd by default.")
+            description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd).")
     private @Nullable String program;
 
     @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes; 5 by default.")
@@ -69,13 +69,10 @@ final class SystemBenchmarkCommand extends Subcommand {
             names = "--processes",
             split = ",",
             paramLabel = "N",
-            description = "Numbers of processes to measure with; 1,10,100,1000 by default.")
+            description = "Client counts to measure (default: 1,10,100,1000).")
     private List<Integer> processes = List.of(1, 10, 100, 1000);
 
-    @Option(
-            names = "--slices",
-            paramLabel = "N",
-            description = "Number of slices for each of the three; 15 by default.")
+    @Option(names = "--slices", paramLabel = "N", description = "Number of time slices per mode (default: 15).")
     private int slices = 15;
 
     @Option(names = "--slice", paramLabel = "TIME", description = "Length of a slice; 500ms by default.")
@@ -84,7 +81,7 @@ final class SystemBenchmarkCommand extends Subcommand {
     @Option(
             names = "--warm-up",
             paramLabel = "TIME",
-            description = "How long each of the three warms up, including the time to connect; 2s by default.")
+            description = "Warm-up time per mode, including connection setup (default: 2s).")
     private Duration warmUp = Duration.ofSeconds(2);
 
     @Option(

@@ -15,29 +15,37 @@ import picocli.CommandLine.Option;
         name = "test",
         abbreviateSynopsis = true,
         description = {
-            "Start a cluster, inject faults while clients use it, and check what the clients saw.",
-            "Without options: five Raft nodes on this machine, for 30 s, with partitions, kills and pauses."
+            "Start a cluster, run a workload while injecting faults, and check the history.",
+            "By default: five local Apache Ratis nodes for 30 s, with partitions, kills and pauses."
         },
-        footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 wrong usage, 70 harness error."})
+        footer = {"", "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error, 70 harness error."})
 final class TestCommand extends Subcommand {
     /** The options that a plan replaces. */
     private static final List<String> PLANNED_ALREADY =
             List.of("--faults", "--optional-faults", "--intensity", "--targets", "--keep-quorum", "--fault-interval");
 
-    @Option(names = "--json", description = "Print the result as one JSON object, for programs.")
+    @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean json;
 
     @Option(
             names = "--repeat",
             paramLabel = "N",
-            description = "Make up to N runs, each with another seed, and stop at the first that is invalid.")
+            description = "Run up to N times with different seeds; stop at the first invalid run.")
     private int repeat = 1;
+
+    @Option(names = "--help-all", description = "Show all options, workloads, faults and settings.")
+    private boolean helpAll;
 
     @Mixin
     private RunOptions run = new RunOptions();
 
     @Override
     public Integer call() {
+        if (helpAll) {
+            TestHelp.showAll(spec.commandLine());
+            spec.commandLine().usage(spec.commandLine().getOut());
+            return 0;
+        }
         List<String> words = new ArrayList<>(List.of("./schism"));
         words.addAll(spec.commandLine().getParent().getParseResult().originalArgs());
         return new RunSeries(out(), err(), json, repeat)

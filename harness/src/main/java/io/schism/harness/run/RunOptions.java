@@ -33,57 +33,64 @@ public final class RunOptions {
             names = "--system",
             paramLabel = "NAME",
             completionCandidates = SystemNames.class,
-            description = "What is tested; ${DEFAULT-VALUE} by default: ${COMPLETION-CANDIDATES}.")
+            description = "System under test: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
     private String system = Systems.shipped().get(0).name();
 
     @Option(
             names = "--env",
             paramLabel = "NAME",
-            description = "local: processes (default); docker: containers; ssh: the machines of --hosts.")
+            description = "Where nodes run: local (processes, default), docker, or ssh (with --hosts).")
     private String environment = "local";
 
     @Option(
             names = "--hosts",
             split = ",",
             paramLabel = "LIST",
-            description = "The machines of --env ssh, as your ssh knows them. See docs/environments.md.")
+            description = "SSH hosts for --env ssh. See docs/environments.md.")
     private List<String> hosts = List.of();
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "How many nodes; 5 by default, and with --env ssh one for each machine.")
+            description = {"Cluster size (default: 5).", "With --env ssh, the default is one node per host."})
     private @Nullable Integer nodes;
 
     @Option(
             names = "--workload",
             paramLabel = "NAME",
             completionCandidates = WorkloadNames.class,
-            description = "What clients do; register by default: ${COMPLETION-CANDIDATES}.")
+            description = {
+                "Client workload, such as register (default), store, append, set or lock.",
+                "All workloads: ${COMPLETION-CANDIDATES}. See docs/reference/workloads.md."
+            })
     private @Nullable String workload;
 
     @Option(
             names = "--faults",
             paramLabel = "LIST",
             completionCandidates = FaultNames.class,
-            description =
-                    "none, targeted, all, all,-corrupt-file, or some of these, each with :variant and @target; partition,kill,pause by"
-                            + " default, aimed for the workload store, and none for maelstrom: ${COMPLETION-CANDIDATES}."
-                            + " See docs/reference/faults.md.")
+            description = {
+                "none, all, targeted, or a list of fault[:variant][@target], such as kill@leader,clock:bump "
+                        + "(default: partition,kill,pause).",
+                "The default is targeted for the store workload and none for maelstrom. all,-corrupt-file "
+                        + "excludes a fault. All faults: ${COMPLETION-CANDIDATES}. See docs/reference/faults.md."
+            })
     private @Nullable String faults;
 
     @Option(
             names = "--optional-faults",
-            description =
-                    "If a fault of --faults never happens, say why and judge the run without it. By default such a"
-                            + " run is unknown.")
+            description = "If a fault in --faults is never injected, report why and check the run anyway. By default "
+                    + "the verdict is then unknown.")
     private boolean optionalFaults;
 
     @Option(
             names = "--intensity",
             paramLabel = "NAME",
             completionCandidates = ProfileNames.class,
-            description = "How many and how severe faults; ${DEFAULT-VALUE} by default: ${COMPLETION-CANDIDATES}.")
+            description = {
+                "Fault frequency and severity: low, medium (default) or high.",
+                "Mean intervals: ${COMPLETION-CANDIDATES}."
+            })
     private String profile = Profile.NIGHTLY.word();
 
     @Option(
@@ -91,108 +98,110 @@ public final class RunOptions {
             split = ",",
             paramLabel = "LIST",
             completionCandidates = TargetNames.class,
-            description = "Which nodes faults hit, instead of those of the profile: ${COMPLETION-CANDIDATES}.")
+            description = "Restrict faults to these targets: ${COMPLETION-CANDIDATES} (default: set by --intensity).")
     private List<String> targets = List.of();
 
     @Option(
             names = "--fault-interval",
             paramLabel = "TIME",
-            description = "Mean time between two faults, instead of that of the profile.")
+            description = "Mean time between faults (default: set by --intensity).")
     private @Nullable Duration faultInterval;
 
-    @Option(names = "--keep-quorum", description = "Never hit a majority of the nodes at the same time.")
+    @Option(names = "--keep-quorum", description = "Never disrupt a majority of the nodes at the same time.")
     private boolean keepQuorum;
 
     @Option(
             names = "--plan",
             paramLabel = "FILE",
-            description = "Inject exactly these faults: the faults.jsonl of an earlier run, a file of your own (see"
-                    + " docs/reference/faults.md), or builtin:NAME, a plan that bugs --list NAME shows.")
+            description = {
+                "Replay a fault plan: a run's faults.jsonl, your own file, or builtin:NAME.",
+                "docs/reference/faults.md describes the format, and bugs --list NAME shows the built-in plan "
+                        + "of a known bug."
+            })
     private @Nullable Path plan;
 
     @Option(
             names = "--time-limit",
             paramLabel = "TIME",
-            description = "How long clients send requests; 30s by default.")
+            description = "Duration of the workload, such as 60 (seconds) or 5m (default: 30s).")
     private Duration timeLimit = Duration.ofSeconds(30);
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description =
-                    "Operations per second in total, 0 for as many as possible; 400 by default, 100 for maelstrom, and"
-                            + " 0 for the workload store.")
+            description = {
+                "Total operations per second; 0 for no limit (default: 400).",
+                "The default is 100 for maelstrom and 0 for the store workload."
+            })
     private @Nullable Double rate;
 
     @Option(
             names = "--concurrency",
             paramLabel = "N",
-            description = "Clients at the same time, such as 10, or 2n for two per node; 4n by default, 2n for"
-                    + " maelstrom, and 32n for the workload store (128n with etcd).")
+            description = {
+                "Concurrent clients, such as 10, or 2n for two per node (default: 4n).",
+                "The default is 2n for maelstrom and 32n for the store workload (128n with etcd)."
+            })
     private @Nullable String concurrency;
 
     @Option(
             names = "--ops-per-key",
             paramLabel = "N",
-            description = "About how many operations use a key before the next key.")
+            description = "Approximate number of operations on a key before clients move to the next key.")
     private @Nullable Integer operationsPerKey;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "N",
-            description = "Seed of the random numbers; a new one for each run by default.")
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed (default: a new one for each run).")
     private @Nullable Long seed;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
             completionCandidates = SettingNames.class,
-            description = "A setting of the system, such as read=default: ${COMPLETION-CANDIDATES}."
-                    + " docs/reference/systems.md says what they mean.")
+            description = {
+                "System setting, such as election-timeout=2s; repeatable.",
+                "Settings: ${COMPLETION-CANDIDATES}. See docs/reference/systems.md."
+            })
     private Map<String, String> settings = new LinkedHashMap<>();
 
     @Option(
             names = "--binary",
             paramLabel = "PATH",
-            description =
-                    "The program of the nodes. For maelstrom your own; for etcd a path, a name, or a version such as"
-                            + " 3.5 (see doctor), etcd by default.")
+            description = {
+                "Program that nodes run: an etcd path or version (3.5), or a Maelstrom node.",
+                "For etcd the default is etcd on the PATH; doctor lists the installed versions."
+            })
     private @Nullable String program;
 
-    @Option(
-            names = "--arg",
-            paramLabel = "TEXT",
-            description = "An argument for your own program; give one --arg for each.")
+    @Option(names = "--arg", paramLabel = "TEXT", description = "Argument for your Maelstrom node; repeatable.")
     private List<String> arguments = List.of();
 
     @Option(
             names = "--image",
             paramLabel = "NAME",
-            description =
-                    "Image of the nodes; by default built from this machine, or etcd's published image if no etcd is"
-                            + " installed.")
+            description = "Container image for the nodes (default: built from this machine, or etcd's published image "
+                    + "if etcd is not installed).")
     private @Nullable String image;
 
     @Option(
             names = "--call-timeout",
             paramLabel = "TIME",
-            description =
-                    "Deadline of every client call; 1s by default, 4s for the workload store, and 5s for maelstrom (1s for its lin-kv).")
+            description = "Timeout of each client request (default: 1s; 4s for the store workload; 5s for maelstrom, "
+                    + "except 1s for lin-kv).")
     private @Nullable Duration callTimeout;
 
     @Option(
             names = "--ready-timeout",
             paramLabel = "TIME",
-            description = "How long the cluster may take to start, and to recover; 60s by default.")
+            description = "Timeout for the cluster to start or recover (default: 60s).")
     private Duration readyTimeout = Duration.ofSeconds(60);
 
-    @Option(names = "--check-budget", paramLabel = "TIME", description = "Time for each checker; 60s by default.")
+    @Option(names = "--check-budget", paramLabel = "TIME", description = "Time limit for each checker (default: 60s).")
     private Duration checkBudget = Duration.ofSeconds(60);
 
-    @Option(names = "--runs", paramLabel = "DIR", description = "Where runs are kept; ./runs by default.")
+    @Option(names = "--runs", paramLabel = "DIR", description = "Directory for runs (default: ./runs).")
     private Path runs = Path.of("runs");
 
-    @Option(names = "--keep-data", description = "Keep the nodes' data in the run's directory.")
+    @Option(names = "--keep-data", description = "Keep the nodes' data in the run directory.")
     private boolean keepData;
 
     private @Nullable SystemType ownSystem;

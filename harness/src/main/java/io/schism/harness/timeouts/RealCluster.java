@@ -223,7 +223,7 @@ final class RealCluster implements AutoCloseable {
                 environment.processes().pause(leader);
                 yield () -> environment.processes().resume(leader);
             }
-            case CUT -> {
+            case PARTITION -> {
                 List<Node> all = new ArrayList<>(environment.nodes());
                 all.add(Node.CLIENTS);
                 List<Link> own = links(all).stream()

@@ -73,7 +73,7 @@ class MainTest {
 
     @Test
     void listsNamesInTheHelp() {
-        String help = CommandRun.of("test", "--help").out().replaceAll("\\s+", " ");
+        String help = CommandRun.of("test", "--help-all").out().replaceAll("\\s+", " ");
 
         assertThat(help)
                 .contains("register, store,", "service-discovery", "minority", "builtin:NAME")
@@ -81,7 +81,7 @@ class MainTest {
                         "for ratis read, heartbeat,",
                         "for etcd read,",
                         "low (a fault every 10 s), medium (a fault every 5 s), high (a fault every 2 s)");
-        assertThat(CommandRun.of("bench", "--help").out()).contains("how much of it the harness costs.");
+        assertThat(CommandRun.of("bench", "--help").out()).contains("the overhead of the harness.");
         assertThat(CommandRun.of("bench", "systems", "--help").out()).contains("95 %");
     }
 

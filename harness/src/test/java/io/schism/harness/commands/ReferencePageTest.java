@@ -52,8 +52,11 @@ class ReferencePageTest {
             pages.put("reference/" + page.file(), page.text());
         }
         pages.put("reference/elections.svg", ElectionPlot.svg());
-        StringBuilder commands = new StringBuilder(ReferencePage.WRITTEN + "# Commands\n\nWhat `--help` says.\n");
-        describe(Main.commandLine(), commands);
+        StringBuilder commands = new StringBuilder(ReferencePage.WRITTEN
+                + "# Commands\n\nThe output of `--help` for each command, and of `--help-all` for `test`.\n");
+        CommandLine schism = Main.commandLine();
+        TestHelp.showAll(schism.getSubcommands().get("test"));
+        describe(schism, commands);
         pages.put("reference/commands.md", commands.toString());
         LessonPages.all(DOCS.resolve("learn")).forEach((file, text) -> pages.put("learn/" + file, text));
         return pages;

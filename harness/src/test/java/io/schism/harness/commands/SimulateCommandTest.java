@@ -54,7 +54,7 @@ class SimulateCommandTest {
         Path page = directory.resolve("page.html");
 
         CommandRun run = CommandRun.of(
-                "simulate", "--fault", "2s cut leader from others for 2s", "--page", page.toString(), "--json");
+                "simulate", "--fault", "2s partition leader from others for 2s", "--page", page.toString(), "--json");
 
         assertThat(run.exit()).isZero();
         assertThat(run.out()).startsWith("{\"simulated\":true");
@@ -77,7 +77,7 @@ class SimulateCommandTest {
             value = {
                 "--fault | 2s kill n9 | there is no n9",
                 "--fault | kill leader | must look like",
-                "--fault | 2s cut others from others | others than whom",
+                "--fault | 2s partition others from others | others than whom",
                 "--fault | 2x kill leader | is not a duration",
                 "--loss | much | must be a percentage",
                 "--loss | 100% | must be at least 0 and below 1",

@@ -3,6 +3,7 @@ package io.schism.harness.reference;
 import io.schism.nemesis.catalog.FaultCatalog;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
+import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.nemesis.schedule.Parameter;
 import io.schism.nemesis.schedule.PlannedFault;
 import io.schism.nemesis.schedule.Profile;
@@ -24,8 +25,8 @@ final class FaultPage {
 
             ## Choosing faults
 
-            `--faults` takes `none`, `all`, or a list such as `partition,kill@leader,disk:full@follower`. Each item is a family with an optional
-            variant and target. Without a variant, Schism chooses among those of the profile. `all,-corrupt-file` means all without `corrupt-file`.
+            `--faults` takes `none`, `all`, or a list such as `partition,kill@leader,disk:full@follower`. Each item is `fault:variant@target`, with an optional
+            variant and target. Without a variant, Schism chooses among those of the intensity. `all,-corrupt-file` means all without `corrupt-file`.
             If you name a variant that does not work here, you get an error with the reason. `all` leaves out what does not work, and says so.
 
             `--faults targeted` chooses each fault while the run goes on, to bring about [the situations in which systems fail](../store.md#aimed-faults).
@@ -92,7 +93,7 @@ final class FaultPage {
     }
 
     private static void profiles(StringBuilder page) {
-        page.append("\n## Profiles\n\n");
+        page.append("\n## Intensities\n\n");
         row(page, "`--intensity`", "a fault every", "held for", "overlaps", "always leaves a majority");
         row(page, "---", "---", "---", "---", "---");
         for (Profile profile : Profile.values()) {
@@ -106,13 +107,13 @@ final class FaultPage {
                     profile.keepsQuorum() ? "yes" : "no");
         }
         page.append(
-                        "\nEach profile also uses the faults of the calmer profiles. In a short run the faults that you name follow")
+                        "\nEach intensity includes the faults of the lower ones. In a short run the faults that you name follow")
                 .append(" each other more closely, so that all of them happen.\n");
     }
 
     private static void targets(StringBuilder page) {
         page.append("\n## Targets\n\n");
-        row(page, "target", "which nodes are hit", "used from profile");
+        row(page, "target", "which nodes are hit", "minimum intensity");
         row(page, "---", "---", "---");
         for (Target target : Target.values()) {
             row(
@@ -129,7 +130,7 @@ final class FaultPage {
                 .append("\n\n")
                 .append(family.summary())
                 .append("\n\n");
-        row(page, "variant", "what happens", "used from profile");
+        row(page, "variant", "what happens", "minimum intensity");
         row(page, "---", "---", "---");
         List<FaultVariant> byTarget = family.variants().stream()
                 .filter(variant -> variant.target().isPresent())
@@ -140,13 +141,13 @@ final class FaultPage {
                     byTarget.stream().map(FaultVariant::profile).distinct().count() == 1;
             row(
                     page,
-                    byTarget.stream().map(variant -> code(variant.name())).collect(Collectors.joining(" ")),
+                    byTarget.stream().map(variant -> code(suffix(variant))).collect(Collectors.joining(" ")),
                     any.summary().replace(any.target().orElseThrow().meaning(), "the target"),
                     alike ? code(any.profile().word()) : "that of the target");
         }
         for (FaultVariant variant : family.variants()) {
             if (variant.target().isEmpty()) {
-                row(page, code(variant.name()), variant.summary(), drawn(variant));
+                row(page, code(suffix(variant)), variant.summary(), drawn(variant));
             }
         }
         evidence(page, family);
@@ -171,13 +172,18 @@ final class FaultPage {
         family.variants()
                 .forEach(variant -> variantsOf
                         .computeIfAbsent(variant.evidence(), all -> new ArrayList<>())
-                        .add(code(variant.name())));
+                        .add(code(suffix(variant))));
         String each = variantsOf.entrySet().stream()
                 .map(entry -> variantsOf.size() == 1
                         ? entry.getKey()
                         : entry.getKey() + " (" + String.join(" ", entry.getValue()) + ")")
                 .collect(Collectors.joining("; "));
         page.append("\nProof: ").append(each).append(".\n");
+    }
+
+    /** Returns what follows the name of the family in {@code --faults}: {@code @leader} or {@code :bump}. */
+    private static String suffix(FaultVariant variant) {
+        return FaultLabel.of("", variant.name());
     }
 
     private static String drawn(FaultVariant variant) {
@@ -194,7 +200,7 @@ final class FaultPage {
                 if (!parameter.name().equals(PlannedFault.KEEP_QUORUM.name())) {
                     List<String> cells =
                             List.of(code(parameter.name()), parameter.usual(), parameter.range(), parameter.meaning());
-                    variantsOf.computeIfAbsent(cells, all -> new ArrayList<>()).add(code(variant.name()));
+                    variantsOf.computeIfAbsent(cells, all -> new ArrayList<>()).add(code(suffix(variant)));
                 }
             }
         }

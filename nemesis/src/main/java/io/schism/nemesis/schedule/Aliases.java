@@ -26,6 +26,8 @@ public final class Aliases {
             new Alias(Kind.OPTION, "--profile", "--intensity"),
             new Alias(Kind.OPTION, "--nemesis", "--faults"),
             new Alias(Kind.OPTION, "--healthy", "--control"),
+            new Alias(Kind.OPTION, "--lose", "--leader-fault"),
+            new Alias(Kind.LEADER_FAULT, "cut", "partition"),
             new Alias(Kind.SYSTEM, "raft", "ratis"),
             new Alias(Kind.FAULT, "aimed", "targeted"),
             new Alias(Kind.FAULT, "damage", "corrupt-file"),
@@ -66,6 +68,8 @@ public final class Aliases {
         VARIANT,
         TARGET,
         INTENSITY,
+        /** An action of {@code tune --leader-fault} and {@code simulate --fault}. */
+        LEADER_FAULT,
         PLAN_PREFIX,
         PLAN,
         /** A whole {@code KEY=VALUE} pair of {@code --set}. */
@@ -141,6 +145,9 @@ public final class Aliases {
             case "--system" -> eachItem(value, name -> resolve(Kind.SYSTEM, name));
             case "--targets" -> eachItem(value, name -> resolve(Kind.TARGET, name));
             case "--intensity" -> resolve(Kind.INTENSITY, value);
+            case "--leader-fault", "--fault" ->
+                WORD.matcher(value)
+                        .replaceAll(word -> Matcher.quoteReplacement(resolve(Kind.LEADER_FAULT, word.group())));
             case "--faults" -> faults(value);
             case "--plan" -> plan(value);
             default -> value;

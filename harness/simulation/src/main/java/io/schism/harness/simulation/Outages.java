@@ -30,7 +30,7 @@ public record Outages(
         /** Its process is killed. */
         KILL,
         /** No message passes between it and anybody else. */
-        CUT,
+        PARTITION,
         /** Its process stands still. */
         PAUSE
     }
@@ -104,7 +104,7 @@ public record Outages(
             switch (way) {
                 case KILL -> simulation.kill(lost);
                 case PAUSE -> simulation.pause(lost);
-                case CUT -> {
+                case PARTITION -> {
                     for (int other = 0; other < simulation.model.nodes; other++) {
                         if (other != lost) {
                             simulation.cut(lost, other);

@@ -36,19 +36,22 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
-            "Check recorded histories: of Schism, Jepsen, Elle, Porcupine, PolySI, or etcd's robustness tests.",
-            "PATH is a run directory, a folder of Jepsen's store, a report of etcd's robustness tests, or a file",
-            "(.jsonl, .edn, .json, history.txt, jepsen.log, also .gz)."
+            "Check histories recorded by Schism, Jepsen, Elle, Porcupine, PolySI or etcd's robustness " + "tests.",
+            "PATH is a run directory or its report.html, a Jepsen store directory, an etcd robustness "
+                    + "report, or a history file (.jsonl, .edn, .json, history.txt, jepsen.log; optionally .gz)."
         },
         footer = {
             "",
             "An option that the chosen checker does not use is an error.",
             "Output: one line per history with verdict, checking time and path; assumptions and violations follow.",
-            "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 wrong usage or a malformed file, 70 harness error.",
+            "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error or a malformed file, 70 harness error.",
             "With several files the worst result counts; invalid is the worst."
         })
 public final class CheckCommand extends Subcommand {
-    @Parameters(paramLabel = "PATH", arity = "1..*", description = "History files or folders; - for standard input.")
+    @Parameters(
+            paramLabel = "PATH",
+            arity = "1..*",
+            description = "History files or directories; - for standard input.")
     private List<Path> paths = List.of();
 
     @Option(
@@ -122,7 +125,10 @@ public final class CheckCommand extends Subcommand {
             description = "What orders the operations; auto (default): the lines, unless timestamps contradict them.")
     private HistoryOptions.Order order = HistoryOptions.Order.AUTO;
 
-    @Option(names = "--budget", paramLabel = "TIME", description = "Time for each check: 500ms, 60s (default), 5m.")
+    @Option(
+            names = "--budget",
+            paramLabel = "TIME",
+            description = "Time limit for each check, such as 500ms or 5m (default: 60s).")
     private Duration budget = Duration.ofSeconds(60);
 
     @Option(
@@ -134,7 +140,7 @@ public final class CheckCommand extends Subcommand {
     @Option(names = "--repeat", paramLabel = "N", description = "Check each file N times and report the median time.")
     private int repeat = 1;
 
-    @Option(names = "--json", description = "Print one JSON object per file, for programs.")
+    @Option(names = "--json", description = "Print one JSON object per file.")
     private boolean json;
 
     @Option(

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault for a simulated cluster, as its user writes it: {@code 2s cut leader from others for 5s}.
+ * A fault for a simulated cluster, as its user writes it: {@code 2s partition leader from others for 5s}.
  *
  * @param at when it begins
  * @param who whom it hits: {@code n1}, {@code n1,n2}, {@code leader} or {@code others}
@@ -32,7 +32,7 @@ record ScriptedFault(
         String others,
         @Nullable Duration hold) {
     private static final Pattern WRITTEN =
-            Pattern.compile("(\\S+) (?:(kill|pause) (\\S+)|cut (\\S+) (from|to) (\\S+))(?: for (\\S+))?");
+            Pattern.compile("(\\S+) (?:(kill|pause) (\\S+)|partition (\\S+) (from|to) (\\S+))(?: for (\\S+))?");
 
     enum Kind {
         KILL,
@@ -56,7 +56,7 @@ record ScriptedFault(
         if (!written.matches()) {
             throw new UsageException(
                     "--fault (" + text + ") must look like '2s kill leader for 3s', '2s pause n2 for 400ms'"
-                            + " or '2s cut n1 from n2,n3 for 5s'");
+                            + " or '2s partition n1 from n2,n3 for 5s'");
         }
         String verb = written.group(2);
         ScriptedFault fault = new ScriptedFault(

@@ -24,14 +24,14 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
-            "Simulate leader elections: how long do writes stop when the leader is lost, and which pauses cause no election?",
-            "With --fault or --steps it shows one cluster, step by step."
+            "Simulate leader elections to estimate failover time and tolerance of leader pauses.",
+            "With --fault or --steps, trace a single cluster step by step."
         },
         footer = {
             "",
             "A fault consists of a time, an action, a target and a duration:",
-            "  --fault '2s kill leader for 3s'         --fault '2s cut leader from others for 5s'",
-            "  --fault '2s pause n2 for 400ms'         --fault '2s cut n1,n2 to n3' (only messages to n3 are lost)",
+            "  --fault '2s kill leader for 3s'         --fault '2s partition leader from others for 5s'",
+            "  --fault '2s pause n2 for 400ms'         --fault '2s partition n1,n2 to n3' (one-way)",
             "The result is simulated, not measured. docs/simulate.md says how accurate it is."
         })
 public final class SimulateCommand extends Subcommand {
@@ -45,81 +45,77 @@ public final class SimulateCommand extends Subcommand {
     @Option(
             names = "--system",
             paramLabel = "NAME",
-            description = "etcd (default); ratis: Apache Ratis; paper: Raft as in its paper.")
+            description = "etcd (default), ratis, or paper (Raft as described in its paper).")
     private Elections system = Elections.ETCD;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "How many nodes; 3 by default.")
+    @Option(names = "--nodes", paramLabel = "N", description = "Cluster size (default: 3).")
     private int nodes = 3;
 
     @Option(
             names = "--heartbeat",
             paramLabel = "TIME",
-            description = "Time between two heartbeats; 100ms by default. In the paper it is half of the time-out.")
+            description = "Heartbeat interval (default: 100ms; half the election timeout for paper).")
     private @Nullable Duration heartbeat;
 
     @Option(
             names = "--election-timeout",
             paramLabel = "TIME",
-            description =
-                    "The election time-out, as you set it in this system; 1s by default. In the paper each node waits"
-                            + " between this time and twice as long.")
+            description = "Election timeout as configured in the system (default: 1s). For paper, each node waits "
+                    + "between one and two times this value.")
     private Duration electionTimeout = Duration.ofSeconds(1);
 
-    @Option(names = "--no-pre-vote", description = "Without pre-vote, which is the default of etcd 3.4.")
+    @Option(names = "--no-pre-vote", description = "Disable pre-vote, as etcd 3.4 does by default.")
     private boolean noPreVote;
 
-    @Option(names = "--rtt", paramLabel = "TIME", description = "Round trip between two nodes; 1ms by default.")
+    @Option(names = "--rtt", paramLabel = "TIME", description = "Round-trip time between nodes (default: 1ms).")
     private Duration roundTrip = Duration.ofMillis(1);
 
     @Option(
             names = "--jitter",
             paramLabel = "TIME",
-            description = "How much longer a round trip takes on average (exponential); none by default.")
+            description = "Mean additional round-trip time, exponentially distributed (default: none).")
     private Duration jitter = Duration.ZERO;
 
-    @Option(
-            names = "--loss",
-            paramLabel = "PERCENT",
-            description = "Share of packets lost, such as 0.1%%; none by default.")
+    @Option(names = "--loss", paramLabel = "PERCENT", description = "Packet loss, such as 0.1%% (default: none).")
     private String loss = "0%";
 
     @Option(
             names = "--disk-delay",
             paramLabel = "TIME",
-            description = "How long a write to the disk takes on average (exponential); 2ms by default.")
+            description = "Mean disk write latency, exponentially distributed (default: 2ms).")
     private Duration diskDelay = Duration.ofMillis(2);
 
     @Option(
             names = "--pause",
             paramLabel = "TIME",
-            description = "Also say how often a pause of the leader of this length causes an election.")
+            description = "Also report how often a leader pause of this length triggers an election.")
     private @Nullable Duration pause;
 
-    @Option(names = "--trials", paramLabel = "N", description = "How many lost leaders to simulate; 10000 by default.")
+    @Option(
+            names = "--trials",
+            paramLabel = "N",
+            description = "Number of leader failures to simulate (default: 10000).")
     private int trials = 10_000;
 
-    @Option(names = "--seed", paramLabel = "N", description = "The same seed gives the same result; 1 by default.")
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed (default: 1).")
     private long seed = 1;
 
-    @Option(names = "--steps", description = "Show the elections of one cluster step by step.")
+    @Option(names = "--steps", description = "Trace the elections of one cluster step by step.")
     private boolean steps;
 
-    @Option(
-            names = "--fault",
-            paramLabel = "FAULT",
-            description = "Show the elections with this fault; may be repeated.")
+    @Option(names = "--fault", paramLabel = "FAULT", description = "Trace the elections under this fault; repeatable.")
     private List<String> faults = new ArrayList<>();
 
     @Option(
             names = "--time-limit",
             paramLabel = "TIME",
-            description = "How long to simulate; by default until five election time-outs after the last fault.")
+            description = "Simulated duration (default: until five election timeouts after the last fault).")
     private @Nullable Duration timeLimit;
 
     @Option(names = "--page", paramLabel = "FILE", description = "Write the steps and a diagram to this HTML file.")
     private @Nullable Path page;
 
-    @Option(names = "--json", description = "The result as one JSON object, for programs.")
+    @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean json;
 
     @Override

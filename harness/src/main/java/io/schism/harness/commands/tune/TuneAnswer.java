@@ -347,7 +347,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         String how =
                 switch (way) {
                     case KILL -> "The leader was killed.";
-                    case CUT -> "The leader was cut off from everybody.";
+                    case PARTITION -> "The leader was cut off from everybody.";
                     case PAUSE -> "The leader's process was stopped.";
                 };
         Model model = new Model(

@@ -44,9 +44,10 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         abbreviateSynopsis = true,
         description = {
-            "Find the heartbeat and the election time-out for a network: the shortest outage when the leader is lost, and no"
-                    + " election when it only pauses. Some settings are measured on a real cluster, the others are simulated.",
-            "With --check it tests one setting. To continue an interrupted search, start the same command again."
+            "Find the heartbeat interval and election timeout that minimize failover time without causing"
+                    + " spurious elections.",
+            "Some settings are measured on a real cluster; the others are simulated. --check tests a "
+                    + "single setting. Run the same command again to resume an interrupted search."
         },
         footer = {
             "",
@@ -76,65 +77,59 @@ public final class TuneCommand extends Subcommand {
     @Option(
             names = "--binary",
             paramLabel = "PATH",
-            description =
-                    "The etcd to measure: a path, a name, or a version such as 3.5 (see doctor); etcd by default.")
+            description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd).")
     private @Nullable String program;
 
     @Option(
             names = "--env",
             paramLabel = "NAME",
-            description =
-                    "local: processes (default); ssh: the machines of --hosts, with the network and the disks that they have.")
+            description = "Where nodes run: local (processes, default), or ssh (the --hosts, with their real network "
+                    + "and disks).")
     private String environment = "local";
 
     @Option(
             names = "--hosts",
             split = ",",
             paramLabel = "LIST",
-            description = "The machines of --env ssh, as your ssh knows them. See docs/environments.md.")
+            description = "SSH hosts for --env ssh. See docs/environments.md.")
     private List<String> hosts = List.of();
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "How many nodes; 3 by default, and with --env ssh one for each machine.")
+            description = "Cluster size (default: 3; one node per host with --env ssh).")
     private @Nullable Integer nodes;
 
-    @Option(names = "--rtt", paramLabel = "TIME", description = "Round trip between two nodes; none by default.")
+    @Option(names = "--rtt", paramLabel = "TIME", description = "Round-trip time between nodes (default: none).")
     private Duration roundTrip = Duration.ZERO;
 
-    @Option(
-            names = "--jitter",
-            paramLabel = "TIME",
-            description = "How much longer a round trip takes on average; none by default.")
+    @Option(names = "--jitter", paramLabel = "TIME", description = "Mean additional round-trip time (default: none).")
     private Duration jitter = Duration.ZERO;
 
     @Option(
             names = "--loss",
             paramLabel = "PERCENT",
-            description =
-                    "Share of packets lost between nodes, such as 0.1%%. Without root and nft it is only simulated.")
+            description = "Packet loss between nodes, such as 0.1%%. Only simulated unless root and nft are available.")
     private String loss = "0%";
 
     @Option(
             names = "--disk-delay",
             paramLabel = "TIME",
-            description =
-                    "How much longer your disk takes to sync a write than the one here. Without FUSE it is only simulated.")
+            description = "Additional fsync latency of your disk compared with this one. Only simulated unless FUSE is "
+                    + "available.")
     private Duration diskDelay = Duration.ZERO;
 
     @Option(
             names = "--set",
             paramLabel = "KEY=VALUE",
-            description = "Other settings of the system, as for ./schism test. What clients see is checked.")
+            description = "Other system settings, as for ./schism test. The client history is checked.")
     private Map<String, String> settings = Map.of();
 
     @Option(
             names = "--pause",
             paramLabel = "TIME",
-            description =
-                    "The longest pause of a leader that must not cause an election, such as a garbage collection; 500ms by"
-                            + " default, and none with --check or for your own system.")
+            description = "Longest leader pause, such as a garbage collection, that must not trigger an election "
+                    + "(default: 500ms; none with --check or a plugin).")
     private @Nullable Duration pause;
 
     @Option(
@@ -146,48 +141,45 @@ public final class TuneCommand extends Subcommand {
     private @Nullable Path logs;
 
     @Option(
-            names = "--lose",
-            paramLabel = "HOW",
-            description =
-                    "How leaders are lost: kill (default for etcd), cut (all their links), or pause (default for ratis, whose"
-                            + " nodes start slowly).")
+            names = "--leader-fault",
+            paramLabel = "FAULT",
+            description = "How to fail the leader: kill (default for etcd), partition, or pause (default for ratis, "
+                    + "whose nodes start slowly).")
     private @Nullable Way way;
 
     @Option(
             names = "--check",
             paramLabel = "SETTING",
-            description =
-                    "Test this setting: heartbeat=100ms,election-timeout=1s. Or, for etcd, the time-out of client leases:"
-                            + " session-timeout=5s. Then --pause is also the longest pause of a client.")
+            description = "Test this setting: heartbeat=100ms,election-timeout=1s. For etcd, session-timeout=5s tests "
+                    + "the TTL of client leases; --pause then also applies to clients.")
     private @Nullable String check;
 
     @Option(
             names = "--try",
             paramLabel = "NAME=LIST",
-            description =
-                    "For a system of --plugin: measure each of these values of one of its settings, such as election-ms=500,1000,2000.")
+            description = "For a system from --plugin: measure each of these values of a setting, such as "
+                    + "election-ms=500,1000,2000.")
     private @Nullable String tried;
 
     @Option(
             names = "--max-outage",
             paramLabel = "TIME",
-            description =
-                    "With --check or for your own system: the longest outage allowed for nine of ten lost leaders.")
+            description = "With --check or a plugin: the highest acceptable p90 failover time.")
     private @Nullable Duration longestOutage;
 
-    @Option(names = "--budget", paramLabel = "TIME", description = "How long to measure; 10m by default.")
+    @Option(names = "--budget", paramLabel = "TIME", description = "Time limit for measurements (default: 10m).")
     private Duration budget = Duration.ofMinutes(10);
 
-    @Option(names = "--seed", paramLabel = "N", description = "Seed of the plan and of the simulation; 1 by default.")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Random seed of the plan and the simulation (default: 1).")
     private long seed = 1;
 
-    @Option(
-            names = "--runs",
-            paramLabel = "DIR",
-            description = "Where results are kept; ./runs by default. This one is DIR/tune/TIME.")
+    @Option(names = "--runs", paramLabel = "DIR", description = "Write the results to DIR/tune/TIME (default: ./runs).")
     private Path runs = Path.of("runs");
 
-    @Option(names = "--json", description = "The result as one JSON object, for programs.")
+    @Option(names = "--json", description = "Print the result as one JSON object.")
     private boolean json;
 
     @Override

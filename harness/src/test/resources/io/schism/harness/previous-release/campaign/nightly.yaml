@@ -1,0 +1,3 @@
+places: [{system: raft}]
+workloads: [register]
+faults: ["pause:leader"]
