@@ -10,13 +10,13 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a checker found. Immutable.
+ * The outcome of a check. Immutable.
  *
  * @param checker the checker's {@link Checker#name()}
- * @param reason one sentence for a person: what was found or why nothing could be decided
- * @param details figures of the checker, values as JSON has them: null, Boolean, Number, String, List, Map; in a stable order
- * @param evidence one entry for each violation that is shown; empty unless the verdict is {@link Verdict#INVALID}
- * @param parts results of the checkers this one is made of
+ * @param reason a one-sentence summary: the violation, what was verified, or why the verdict is unknown
+ * @param details checker-specific metrics in a stable order, as JSON values (null, Boolean, Number, String, List, Map)
+ * @param evidence one entry per reported violation; empty unless the verdict is {@link Verdict#INVALID}
+ * @param parts the results that this result is composed of
  */
 public record CheckResult(
         String checker,
@@ -25,7 +25,7 @@ public record CheckResult(
         Map<String, @Nullable Object> details,
         List<Evidence> evidence,
         List<CheckResult> parts) {
-    /** The detail that tells when the first violation of the whole history was complete, in nanoseconds of its clock. */
+    /** The key in {@link #details} of the time at which the history's first violation completed, in nanoseconds. */
     public static final String FIRST = "firstViolationNanos";
 
     public CheckResult {
@@ -37,31 +37,32 @@ public record CheckResult(
         parts = List.copyOf(parts);
     }
 
-    /** A result without evidence or parts. */
+    /** Creates a result without evidence or parts. */
     public static CheckResult of(
             String checker, Verdict verdict, String reason, Map<String, @Nullable Object> details) {
         return new CheckResult(checker, verdict, reason, details, List.of(), List.of());
     }
 
-    /** The promise was kept. */
+    /** Creates a valid result. */
     public static CheckResult valid(String checker, String reason) {
         return of(checker, Verdict.VALID, reason, Map.of());
     }
 
-    /** Nothing could be decided. */
+    /** Creates an unknown result, for a check that could not reach a verdict. */
     public static CheckResult unknown(String checker, String reason) {
         return of(checker, Verdict.UNKNOWN, reason, Map.of());
     }
 
-    /** The promise was broken. */
+    /** Creates an invalid result with evidence of the violations. */
     public static CheckResult invalid(
             String checker, String reason, Map<String, @Nullable Object> details, List<Evidence> evidence) {
         return new CheckResult(checker, Verdict.INVALID, reason, details, evidence, List.of());
     }
 
     /**
-     * When the first violation was complete, in nanoseconds of the history's clock: of the whole history where the checker tells {@link #FIRST}, else of
-     * those that are shown. Empty without a violation, and where operations have no times.
+     * Returns the time at which the first violation completed, in nanoseconds on the history's clock. Uses
+     * {@link #FIRST} if the checker reports it, and otherwise the earliest evidence. Empty if there is no violation or
+     * the operations have no timestamps.
      */
     public OptionalLong contradictedAt() {
         LongStream own = details.get(FIRST) instanceof Long first
@@ -72,20 +73,22 @@ public record CheckResult(
     }
 
     /**
-     * The results of several checkers as one: the worst verdict, and the reason of the first part that has it.
+     * Combines several results into one with the worst verdict and the reason of the first part that has that verdict.
+     * A violation starts with the name of its anomaly and is used unchanged; any other reason is prefixed with the name
+     * of its checker.
      *
-     * @throws IllegalArgumentException when there is no part: nothing checked is not {@code valid}
+     * @throws IllegalArgumentException if {@code parts} is empty, because an empty check must not be valid
      */
     public static CheckResult compose(String checker, List<CheckResult> parts) {
         if (parts.isEmpty()) {
-            throw new IllegalArgumentException("a result needs at least one part; nothing checked is not valid");
+            throw new IllegalArgumentException("parts must not be empty");
         }
         Verdict worst = parts.stream().map(CheckResult::verdict).reduce(Verdict.VALID, Verdict::and);
-        String reason = parts.stream()
+        CheckResult decisive = parts.stream()
                 .filter(part -> part.verdict() == worst)
-                .map(part -> part.checker() + ": " + part.reason())
                 .findFirst()
                 .orElseThrow();
+        String reason = worst == Verdict.INVALID ? decisive.reason() : decisive.checker() + ": " + decisive.reason();
         return new CheckResult(checker, worst, reason, Map.of(), List.of(), parts);
     }
 }

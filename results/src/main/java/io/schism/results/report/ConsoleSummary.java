@@ -86,7 +86,9 @@ public final class ConsoleSummary {
         paragraph("", headline.reason(), BOLD);
         for (CheckResult checker : Headline.checkers(run.result())) {
             String words = checker.checker() + ": " + checker.reason();
-            if (checker.verdict() != Verdict.VALID && !words.equals(headline.reason())) {
+            boolean inHeadline =
+                    headline.reason().equals(words) || headline.reason().equals(checker.reason());
+            if (checker.verdict() != Verdict.VALID && !inHeadline) {
                 paragraph("", "also " + checker.verdict().word() + ", " + words, "");
             }
         }

@@ -22,7 +22,7 @@ class ConsoleSummaryTest {
 
         assertThat(text)
                 .startsWith("INVALID  register on ratis, local, seed 42\n")
-                .contains("cannot be\n        explained")
+                .containsPattern("cannot\\s+be\\s+explained")
                 .containsPattern("\n        ✗ process \\d+ at n\\d +\\d+\\.\\d+ s +\\d+\\.\\d+ s  key \\S+: read → ")
                 .contains("\nreport  runs/register/x y/report.html\n")
                 .endsWith("./schism test --system ratis --set read=default --seed 42\n")
@@ -42,8 +42,8 @@ class ConsoleSummaryTest {
                 new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
 
         assertThat(ConsoleSummary.of(run, "r", false).lines())
-                .contains(
-                        "        set-full: element 3 was lost", "        also unknown, nemesis: kill n1 was not proven")
+                .contains("        element 3 was lost", "        also unknown, nemesis: kill n1 was not proven")
+                .noneMatch(line -> line.contains("also invalid"))
                 .noneMatch(line -> line.contains("9 operations"));
     }
 
