@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>simulation</artifactId>
-  <description>Elections in virtual time. Needs the JDK alone.</description>
+  <description>Simulates Raft leader elections in virtual time. Depends only on the JDK.</description>
 
   <build>
     <plugins>

@@ -6,15 +6,16 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 
 /**
- * What a stub reads: for the wall clock and for the monotonic clock {@code t' = t + offset + ((t - anchor) * drift >> 32)}. Immutable.
+ * The parameter block that the stub reads. Each clock is skewed by {@code t' = t + offset + ((t - anchor) * drift >>
+ * 32)}. Immutable.
  *
- * @param wall the wall clock's record
- * @param monotonic the monotonic clock's record
+ * @param wall the skew of the wall clock
+ * @param monotonic the skew of the monotonic clock
  */
 record ClockParameters(Line wall, Line monotonic) {
     static final int BYTES = 48;
 
-    /** Two skews that begin now. */
+    /** Returns the parameters for two skews that start at the given clock readings, in nanoseconds. */
     static ClockParameters of(Skew wall, long wallNow, Skew monotonic, long monotonicNow) {
         return new ClockParameters(Line.of(wall, wallNow), Line.of(monotonic, monotonicNow));
     }
@@ -35,11 +36,11 @@ record ClockParameters(Line wall, Line monotonic) {
     }
 
     /**
-     * One clock's record.
+     * The skew of one clock, as a linear function of the true time.
      *
-     * @param offset nanoseconds added at once
-     * @param anchor the true time at which the drift begins, in nanoseconds on that clock
-     * @param drift nanoseconds gained a nanosecond, as a signed 32.32 fixed-point number
+     * @param offset the constant offset, in nanoseconds
+     * @param anchor the true time at which the drift starts, in nanoseconds on that clock
+     * @param drift nanoseconds gained per nanosecond, as a signed 32.32 fixed-point number
      */
     record Line(long offset, long anchor, long drift) {
         private static final double ONE = 1L << 32;
@@ -48,7 +49,7 @@ record ClockParameters(Line wall, Line monotonic) {
             return new Line(skew.offset().toNanos(), now, Math.round(skew.drift() * ONE));
         }
 
-        /** How far this clock is ahead of the true one at that true time. */
+        /** Returns how far the skewed clock is ahead of the true clock at true time {@code now}. */
         Duration ahead(long now) {
             long gained = (Math.multiplyHigh(now - anchor, drift) << 32) | (((now - anchor) * drift) >>> 32);
             return Duration.ofNanos(offset + gained);

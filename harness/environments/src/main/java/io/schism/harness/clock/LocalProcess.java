@@ -12,24 +12,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** A process of this machine, through {@code /proc}. Works for child processes without privileges. */
+/** A local process, accessed through {@code /proc}. Needs no privileges for child processes. */
 public final class LocalProcess implements TargetProcess {
-    /** How often to look, once a millisecond; threads of a busy machine need a CPU before they can stop. */
+    /** Number of polls, 1 ms apart. On a busy machine a thread must be scheduled before it can stop. */
     private static final int WAIT_TRIES = 5_000;
 
     private final long pid;
     private final BooleanSupplier frozen;
     private final Path proc;
 
-    /** A process that is never frozen. */
+    /** Creates a handle for a process that is never frozen. */
     public LocalProcess(long pid) {
         this(pid, () -> false);
     }
 
     /**
-     * A process that may be frozen.
+     * Creates a handle for a process that its cgroup may freeze.
      *
-     * @param frozen whether it is frozen now; then it need not be stopped, and does not react to signals
+     * @param frozen whether the process is currently frozen; a frozen process ignores signals and need not be stopped
      */
     public LocalProcess(long pid, BooleanSupplier frozen) {
         this.pid = pid;
@@ -43,9 +43,8 @@ public final class LocalProcess implements TargetProcess {
                 .flatMap(ProcessHandle::children)
                 .findAny()
                 .isPresent()) {
-            throw new IOException(
-                    "process " + pid
-                            + " has started others, whose clocks would stay as they are; if it is a script, let it start the program with exec");
+            throw new IOException("process " + pid + " has child processes, whose clocks would not be skewed;"
+                    + " if it is a script, make it start the program with exec");
         }
         for (String line : Files.readAllLines(proc.resolve("maps"))) {
             if (line.endsWith("[vdso]")) {
@@ -53,7 +52,7 @@ public final class LocalProcess implements TargetProcess {
                 return new AddressRange(Long.parseUnsignedLong(ends[0], 16), Long.parseUnsignedLong(ends[1], 16));
             }
         }
-        throw new IOException("process " + pid + " has no vDSO; its kernel was started with vdso=0");
+        throw new IOException("process " + pid + " has no vDSO; the kernel was booted with vdso=0");
     }
 
     @Override
@@ -118,7 +117,7 @@ public final class LocalProcess implements TargetProcess {
             try {
                 stat = Files.readString(task.resolve("stat"));
             } catch (NoSuchFileException ended) {
-                continue; // the thread has just ended
+                continue; // the thread has just exited
             }
             char state = stat.charAt(stat.lastIndexOf(')') + 2);
             if (state != 'T' && state != 't') {
@@ -144,7 +143,7 @@ public final class LocalProcess implements TargetProcess {
         }
     }
 
-    /** Lets the process go on for some milliseconds. */
+    /** Sleeps for the given time, so that the target process can make progress. */
     static void pause(int millis) throws IOException {
         try {
             Thread.sleep(millis);

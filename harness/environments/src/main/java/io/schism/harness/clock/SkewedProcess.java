@@ -11,13 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One process with a clock of its own. A skew writes the stub into the zero padding behind the vDSO's image, and over the first bytes of each function
- * a jump to it, the whole image in one write. Healing takes the jumps away. The process is stopped meanwhile, with no thread inside the vDSO, so
- * no thread ever runs half-written code. The stub stays for good: a thread that a signal has interrupted in it seems to be outside, and comes back
- * to it. Used by one thread at a time.
+ * Skews the clocks of one process by patching its vDSO. A single write puts the stub into the zero padding after the
+ * vDSO image and overwrites the start of each time function with a jump to the stub. Healing removes the jumps. The
+ * process is stopped during each write, with no thread inside the vDSO, so no thread ever executes half-written code.
+ * The stub is never removed: a thread that a signal interrupted inside the stub appears to be outside the vDSO, but
+ * returns to it later. Not thread-safe.
  *
- * <p>The place of the jump and the order of the steps are those of Chaos Mesh's TimeChaos; the stub in the padding, which needs neither
- * ptrace nor memory of its own, and the drift are Schism's (shared/research/containers.md, section 8).
+ * <p>The location of the jump and the order of the steps follow Chaos Mesh's TimeChaos. Schism adds the drift, and
+ * places the stub in the padding, which needs neither ptrace nor a new memory mapping.
  */
 final class SkewedProcess {
     private static final int TRIES = 50;
@@ -31,9 +32,9 @@ final class SkewedProcess {
     private final long monotonicLead;
 
     /**
-     * @param original the bytes of the whole range as they were found
-     * @param stubOffset where the stub goes, from the start of the range
-     * @param jumps the bytes that replace the first ones of each function, by its offset from the start of the range
+     * @param original the unpatched bytes of the whole range
+     * @param stubOffset the offset of the stub from the start of the range
+     * @param jumps the jump instruction for each function, keyed by the function's offset from the start of the range
      */
     private SkewedProcess(
             TargetProcess process,
@@ -53,9 +54,9 @@ final class SkewedProcess {
     }
 
     /**
-     * Reads the vDSO of a process; changes nothing yet.
+     * Reads the vDSO of a process without modifying it.
      *
-     * @throws IOException when it cannot be read, or its vDSO has no room or is of an unknown kind
+     * @throws IOException if the vDSO is unreadable, has an unsupported format, or has no room for the stub
      */
     static SkewedProcess of(TargetProcess process) throws IOException {
         AddressRange range = process.vdso();
@@ -66,8 +67,8 @@ final class SkewedProcess {
             int end = image.end();
             int length = stub.code().length;
             if (end + length > mapped.length) {
-                throw new IOException("no room for the stub behind the vDSO of " + process + ": " + length
-                        + " bytes needed, " + (mapped.length - end) + " there");
+                throw new IOException("no room for the stub after the vDSO of " + process + ": " + length
+                        + " bytes needed, " + (mapped.length - end) + " available");
             }
             Map<Integer, byte[]> jumps = new LinkedHashMap<>();
             stub.entries()
@@ -76,7 +77,7 @@ final class SkewedProcess {
                         jumps.put(offset, stub.jump(from, range.start() + end + entry));
                     }));
             if (jumps.isEmpty()) {
-                throw new IOException("the vDSO of " + process + " has none of "
+                throw new IOException("the vDSO of " + process + " has none of the functions "
                         + stub.entries().keySet());
             }
             return new SkewedProcess(process, range, mapped, stub, end, jumps);
@@ -85,12 +86,12 @@ final class SkewedProcess {
         }
     }
 
-    /** Whether the process still runs the same program: a new one would have its vDSO elsewhere. */
+    /** Returns whether the process still runs the same program. After an exec, the vDSO has a different address. */
     boolean current() throws IOException {
         return process.vdso().equals(range);
     }
 
-    /** Skews both clocks from now on, in place of any skew they had. */
+    /** Skews both clocks from now on, replacing any previous skew. */
     void skew(Skew wall, Skew monotonic) throws IOException {
         whileOutsideTheVdso(() -> {
             byte[] code = stub.code();
@@ -104,35 +105,37 @@ final class SkewedProcess {
         });
     }
 
-    /** Gives the process the true time back. */
+    /** Restores the true time. */
     void restore() throws IOException {
         whileOutsideTheVdso(() -> process.write(range.start(), Arrays.copyOf(original, stubOffset)));
     }
 
-    /** How far the wall clock of the process is ahead, read from its memory. */
+    /** Returns the wall clock offset, as read back from the memory of the process. */
     Duration offset() throws IOException {
-        Optional<ClockParameters> there = parametersThere();
-        return there.isEmpty() ? Duration.ZERO : there.get().wall().ahead(wallNow());
+        Optional<ClockParameters> parameters = parametersThere();
+        return parameters.isEmpty() ? Duration.ZERO : parameters.get().wall().ahead(wallNow());
     }
 
-    /** How far the monotonic clock of the process is ahead, read from its memory. */
+    /** Returns the monotonic clock offset, as read back from the memory of the process. */
     Duration monotonicOffset() throws IOException {
-        Optional<ClockParameters> there = parametersThere();
-        return there.isEmpty() ? Duration.ZERO : there.get().monotonic().ahead(monotonicNow());
+        Optional<ClockParameters> parameters = parametersThere();
+        return parameters.isEmpty()
+                ? Duration.ZERO
+                : parameters.get().monotonic().ahead(monotonicNow());
     }
 
-    /** The parameters of the stub in its memory, or empty when a function does not jump to the stub. */
+    /** Reads the stub's parameters from the process. Returns empty if any function does not jump to the stub. */
     private Optional<ClockParameters> parametersThere() throws IOException {
-        byte[] there = process.read(range.start(), original.length);
+        byte[] current = process.read(range.start(), original.length);
         for (Map.Entry<Integer, byte[]> jump : jumps.entrySet()) {
             int from = jump.getKey();
-            if (!Arrays.equals(Arrays.copyOfRange(there, from, from + jump.getValue().length), jump.getValue())) {
+            if (!Arrays.equals(Arrays.copyOfRange(current, from, from + jump.getValue().length), jump.getValue())) {
                 return Optional.empty();
             }
         }
         int parameters = stubOffset + stub.parametersOffset();
         return Optional.of(
-                ClockParameters.decode(Arrays.copyOfRange(there, parameters, parameters + ClockParameters.BYTES)));
+                ClockParameters.decode(Arrays.copyOfRange(current, parameters, parameters + ClockParameters.BYTES)));
     }
 
     private void whileOutsideTheVdso(Change change) throws IOException {
@@ -143,10 +146,10 @@ final class SkewedProcess {
                     return;
                 }
             }
-            // Longer each time: on a busy machine the thread has to wait for a CPU before it can leave the vDSO.
+            // Back off: on a busy machine the thread must be scheduled before it can leave the vDSO.
             LocalProcess.pause(i);
         }
-        throw new IOException("a thread of " + process + " was inside the vDSO at each of " + TRIES + " looks");
+        throw new IOException("a thread of " + process + " was inside the vDSO in all " + TRIES + " attempts");
     }
 
     private long monotonicNow() {

@@ -11,14 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Machine code that answers a process' questions for the time: it makes the real system call and then skews the answer. The sources stand
- * beside the {@code .hex} files it is loaded from. Immutable.
+ * Machine code that replaces the time functions of the vDSO: it makes the real system call and skews the result. It is
+ * loaded from {@code .hex} files, whose assembly sources are in the same directory. Immutable.
  */
 enum Stub {
     X86_64("x86_64.hex", "__vdso_clock_gettime", "__vdso_gettimeofday", "__vdso_time") {
         @Override
         byte[] jump(long from, long to) {
-            // jmp rel32, relative to the end of the five bytes.
+            // jmp rel32, relative to the end of the five-byte instruction.
             return ByteBuffer.allocate(5)
                     .order(ByteOrder.LITTLE_ENDIAN)
                     .put((byte) 0xe9)
@@ -52,17 +52,17 @@ enum Stub {
         this.time = time;
     }
 
-    /** The bytes, parameters included; they run at any address that is a multiple of 16. */
+    /** Returns the machine code, including the parameter block. It runs at any 16-byte aligned address. */
     byte[] code() {
         return HexFormat.of().parseHex(hexadecimal);
     }
 
-    /** Offset of the parameter block of {@link ClockParameters#BYTES} bytes. */
+    /** Returns the offset of the parameter block, which is {@link ClockParameters#BYTES} bytes long. */
     int parametersOffset() {
         return offset(3);
     }
 
-    /** The functions of the vDSO it stands in for, each with the offset of its replacement. */
+    /** Returns the offset of each replacement function, keyed by the name of the vDSO function that it replaces. */
     Map<String, Integer> entries() {
         Map<String, Integer> entries = new LinkedHashMap<>();
         String[] names = {clockGettime, gettimeofday, time};
@@ -74,7 +74,7 @@ enum Stub {
         return entries;
     }
 
-    /** The instruction at {@code from} that goes on at {@code to}. */
+    /** Encodes an instruction at address {@code from} that jumps to address {@code to}. */
     abstract byte[] jump(long from, long to);
 
     private int offset(int entry) {
@@ -84,7 +84,7 @@ enum Stub {
     private static String load(String resource) {
         try (InputStream in = Stub.class.getResourceAsStream(resource)) {
             if (in == null) {
-                throw new IllegalStateException(resource + " is missing from the jar; build again");
+                throw new IllegalStateException(resource + " is missing from the jar; rebuild Schism");
             }
             return new String(in.readAllBytes(), StandardCharsets.US_ASCII).replaceAll("\\s", "");
         } catch (IOException e) {

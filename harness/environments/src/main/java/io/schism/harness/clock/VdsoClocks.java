@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each node's process a clock of its own through its vDSO. A restarted process has a clean vDSO: the environment calls {@link #started(Node)},
- * and a skew in force is applied again. It does not affect programs that ask the kernel directly, nor the kernel's timers. Safe for several
- * threads.
+ * Skews the clocks of each node's process by patching its vDSO. A restarted process has an unpatched vDSO, so the
+ * environment calls {@link #started(Node)} to reapply the active skew. Kernel timers and direct system calls are not
+ * affected. Thread-safe.
  */
 public final class VdsoClocks implements ClockControl {
     private final Function<Node, Optional<TargetProcess>> processes;
@@ -27,12 +27,13 @@ public final class VdsoClocks implements ClockControl {
     private final Map<Node, SkewedProcess> looked = new ConcurrentHashMap<>();
 
     /**
-     * Clocks over the processes of an environment.
+     * Creates the clock control for the processes of an environment.
      *
-     * @param processes the process of a node now, or empty when it is dead
-     * @param undisturbed does something with a node while nobody else signals or starts its process; reentrant
-     * @param refusal why it cannot be done on this machine, or empty; called only when needed; see {@link VdsoProbe}
-     * @param monotonicRefusal why the monotonic clock of this system should be left alone, or empty
+     * @param processes returns the current process of a node, or empty if the node is down
+     * @param undisturbed runs an action while no other thread can signal or start the node's process; must be reentrant
+     * @param refusal returns why this machine does not support clock faults, or empty; called lazily; see
+     *     {@link VdsoProbe}
+     * @param monotonicRefusal why the monotonic clock of this system must not be skewed, or empty
      */
     public VdsoClocks(
             Function<Node, Optional<TargetProcess>> processes,
@@ -74,9 +75,9 @@ public final class VdsoClocks implements ClockControl {
         State state = states.get(node);
         SkewedProcess skewed = state == null ? null : state.process;
         if (skewed != null && processes.apply(node).isPresent()) {
-            guarded(node, "give the true time back to", skewed::restore);
+            guarded(node, "reset the clock of", skewed::restore);
         }
-        // Only after it has worked, so that it can be tried again.
+        // Remove the state only after the reset has succeeded, so that a failed reset can be retried.
         states.remove(node);
     }
 
@@ -90,17 +91,17 @@ public final class VdsoClocks implements ClockControl {
         return readBack(node, SkewedProcess::monotonicOffset);
     }
 
-    /** Reads the vDSO of a node's process in advance, so that changing its clock takes less time. */
+    /** Reads the vDSO of a node's process in advance, so that a later skew is applied faster. */
     public void prepare(Node node) {
         undisturbed.accept(node, () -> {
             Optional<TargetProcess> process = processes.apply(node);
             if (process.isPresent()) {
-                guarded(node, "look at the memory of", () -> looked.put(node, SkewedProcess.of(process.get())));
+                guarded(node, "read the memory of", () -> looked.put(node, SkewedProcess.of(process.get())));
             }
         });
     }
 
-    /** The node has a new process: applies the skew in force to it, if any. Drift starts again from zero. */
+    /** Applies the active skew, if any, to the node's new process. Drift restarts from zero. */
     public void started(Node node) {
         undisturbed.accept(node, () -> {
             looked.remove(node);
@@ -127,7 +128,7 @@ public final class VdsoClocks implements ClockControl {
         Optional<TargetProcess> process = processes.apply(node);
         if (process.isEmpty()) {
             state.process = null;
-            return; // applied when it starts
+            return; // started() applies the skew
         }
         guarded(node, "skew the clock of", () -> {
             try {
@@ -142,7 +143,7 @@ public final class VdsoClocks implements ClockControl {
                 if (processes.apply(node).isPresent()) {
                     throw e;
                 }
-                state.process = null; // it died meanwhile, for example because the kernel killed it for its memory
+                state.process = null; // the process has just died, for example from the OOM killer
             }
         });
     }

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * The vDSO, an ELF image that the kernel maps into every process: where its functions are and where it ends.
- * Layout: System V ABI, chapter 4, and vdso(7). Immutable.
+ * A parsed vDSO, the ELF image that the kernel maps into every process. Provides the offsets of its functions and of
+ * its end. For the layout, see the System V ABI, chapter 4, and vdso(7). Immutable.
  */
 final class VdsoImage {
     private static final int MACHINE_X86_64 = 62;
@@ -28,10 +28,10 @@ final class VdsoImage {
     }
 
     /**
-     * Reads the image.
+     * Parses the image.
      *
-     * @param mapped all bytes of the mapping, the zero padding after the image included
-     * @throws IllegalArgumentException when this is not a 64-bit little-endian ELF image with a table of dynamic symbols
+     * @param mapped all bytes of the mapping, including the zero padding after the image
+     * @throws IllegalArgumentException if this is not a 64-bit little-endian ELF image with a dynamic symbol table
      */
     static VdsoImage parse(byte[] mapped) {
         ByteBuffer elf = ByteBuffer.wrap(mapped).order(ByteOrder.LITTLE_ENDIAN);
@@ -41,7 +41,7 @@ final class VdsoImage {
             }
             return sections(elf);
         } catch (IndexOutOfBoundsException | BufferUnderflowException cut) {
-            throw new IllegalArgumentException("the vDSO is cut short or damaged", cut);
+            throw new IllegalArgumentException("the vDSO is truncated or corrupt", cut);
         }
     }
 
@@ -84,23 +84,23 @@ final class VdsoImage {
         return text.toString();
     }
 
-    /** The stub for this image's processor. */
+    /** Returns the stub for this image's CPU architecture. */
     Stub stub() {
         return switch (machine) {
             case MACHINE_X86_64 -> Stub.X86_64;
             case MACHINE_AARCH64 -> Stub.AARCH64;
             default ->
                 throw new IllegalArgumentException(
-                        "no stub for ELF machine " + machine + "; x86-64 (62) and aarch64 (183) are known");
+                        "no stub for ELF machine " + machine + "; x86-64 (62) and aarch64 (183) are supported");
         };
     }
 
-    /** Offset of the first byte after the image, behind which a stub may stand; a multiple of 16. */
+    /** Returns the first 16-byte aligned offset after the image, where a stub can be placed. */
     int end() {
         return (end + 15) & -16;
     }
 
-    /** Offset of a function, or empty when this vDSO has none of that name. */
+    /** Returns the offset of a function, or empty if this vDSO does not export it. */
     OptionalInt function(String name) {
         Integer offset = symbols.get(name);
         return offset == null ? OptionalInt.empty() : OptionalInt.of(offset);

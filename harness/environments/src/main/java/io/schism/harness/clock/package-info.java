@@ -1,6 +1,6 @@
 /**
- * Gives a process a clock of its own by rewriting its copy of the vDSO. {@link io.schism.harness.clock.VdsoClocks} is the control for clock faults,
- * {@link io.schism.harness.clock.TargetProcess} what it needs of a process.
+ * Skews the clocks of a process by patching its copy of the vDSO. {@link io.schism.harness.clock.VdsoClocks} is the
+ * entry point for clock faults, and {@link io.schism.harness.clock.TargetProcess} gives it access to a process.
  */
 @NullMarked
 package io.schism.harness.clock;

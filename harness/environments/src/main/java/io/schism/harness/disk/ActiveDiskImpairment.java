@@ -7,9 +7,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** An impairment in force: it fails or delays some operations of the disk, and counts these. Safe for several threads. */
+/** An active impairment, which fails or delays some disk operations and counts them. Thread-safe. */
 abstract class ActiveDiskImpairment {
-    /** How often a waiting operation checks whether its caller was killed, because the caller cannot die before it has its answer. */
+    /**
+     * How often a delayed operation checks whether its caller was killed. The caller cannot exit until the operation
+     * returns.
+     */
     private static final long LOOK_MILLIS = 20;
 
     private final AtomicLong affected = new AtomicLong();
@@ -34,20 +37,20 @@ abstract class ActiveDiskImpairment {
         if (impairment instanceof DiskImpairment.Hung) {
             return new Hung();
         }
-        throw new IllegalArgumentException("a volume does not know the impairment " + impairment.kind());
+        throw new IllegalArgumentException("unsupported disk impairment: " + impairment.kind());
     }
 
-    /** An operation, as far as impairments care. */
+    /** The kinds of operation that impairments distinguish. */
     enum Operation {
         READ,
         OPEN_TO_WRITE,
         WRITE,
         SYNC,
-        /** The same of a file that is no write-ahead log. */
+        /** An fsync of a file other than a write-ahead log. */
         SYNC_STATE,
         /** Changes a directory or the attributes of a file. */
         CHANGE,
-        /** Makes a file or directory, or reserves space. */
+        /** Creates a file or directory, or preallocates space. */
         CREATE;
 
         boolean changes() {
@@ -59,15 +62,15 @@ abstract class ActiveDiskImpairment {
         }
     }
 
-    /** Returns when the operation may go on, or refuses it. */
+    /** Blocks until the operation may proceed, or throws to reject it. */
     abstract void admit(Operation operation, Caller caller) throws RefusedException;
 
-    /** Whether the kernel still writes changes to the disk by itself. */
+    /** Returns whether background write-back still happens. */
     boolean writesBack() {
         return true;
     }
 
-    /** Whether the disk is full. */
+    /** Returns whether the disk is full. */
     boolean full() {
         return false;
     }
@@ -84,7 +87,7 @@ abstract class ActiveDiskImpairment {
         affected.incrementAndGet();
     }
 
-    /** Waits so long, or until the impairment ends. */
+    /** Blocks for the given time, or until the impairment is healed. */
     final void delay(long nanos, Caller caller) throws RefusedException {
         long begin = System.nanoTime();
         try {
@@ -141,14 +144,14 @@ abstract class ActiveDiskImpairment {
             }
         }
 
-        /** A disk that ends no sync saves nothing by itself either. Otherwise a power failure could lose nothing. */
+        /** Suspends write-back while fsync is stalled. Otherwise a power failure would have no data to lose. */
         @Override
         boolean writesBack() {
             return stateOnly || nanos < TimeUnit.SECONDS.toNanos(DiskServer.WRITE_BACK_SECONDS);
         }
     }
 
-    /** Gives every write a time slot. Unused slots are lost. */
+    /** Assigns each write a time slot. Unused slots do not accumulate. */
     private static final class Throttled extends ActiveDiskImpairment {
         private final long slot;
         private final AtomicLong free = new AtomicLong(System.nanoTime());

@@ -5,16 +5,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The thread that uses a disk. */
+/** The thread that issued a disk operation. */
 @FunctionalInterface
 interface Caller {
-    /** SIGKILL in the mask of pending signals. The kernel sends it to every thread of a process that ends, however it ends. */
+    /**
+     * The SIGKILL bit in the mask of pending signals. The kernel sends SIGKILL to every thread of an exiting process,
+     * whatever the cause of the exit.
+     */
     long KILL = 1L << 8;
 
-    /** Whether it is being killed. It cannot die before it gets its answer, so an impairment that holds the answer back has to check this. */
+    /**
+     * Returns whether the thread is being killed. It cannot exit until its operation returns, so an impairment that
+     * blocks the operation must poll this.
+     */
     boolean killed();
 
-    /** A thread of this machine; {@code 0} stands for the kernel itself. */
+    /** Returns the caller with the given local thread ID; {@code 0} means the kernel itself. */
     static Caller thread(long thread) {
         return () -> thread != 0 && killPending(thread);
     }

@@ -20,13 +20,13 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/** Damages files of a dead node. Stateless. */
+/** Corrupts the data files of a stopped node. Stateless. */
 final class DataDamage {
     private static final int STRETCH = 1 << 16;
 
     private DataDamage() {}
 
-    /** Damages the newest file of this part and reads it back; returns what was done. */
+    /** Corrupts the newest WAL or snapshot file, verifies the change by reading it back, and describes it. */
     static Done inflict(Path root, DataFiles files, Damage damage, long seed) {
         Random random = new Random(seed);
         try {
@@ -35,11 +35,11 @@ final class DataDamage {
                             + (damage.part() == Damage.Part.WAL ? "log" : "snapshot") + " under " + root + " yet"));
             Done done = damage.harm() == Harm.FLIP ? flip(file, damage.bits(), random) : cut(file, random);
             if (done.changed() == 0) {
-                throw new FaultException(file + " reads as before, the damage did not reach it");
+                throw new FaultException(file + " is unchanged after the attempt to corrupt it");
             }
             return new Done(done.sentence() + " of " + root.relativize(file), done.changed());
         } catch (IOException e) {
-            throw new FaultException("cannot damage the files under " + root + ": " + e, e);
+            throw new FaultException("cannot corrupt the files under " + root + ": " + e, e);
         }
     }
 
@@ -48,7 +48,7 @@ final class DataDamage {
         long used;
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             used = usedAtLeastTwo(file, path);
-            // One bit in each byte, so that no bit is flipped back.
+            // Flip at most one bit per byte, so that no bit is flipped back.
             while (before.size() < Math.min(bits, used)) {
                 long at = random.nextLong(used);
                 if (!before.containsKey(at)) {
@@ -57,10 +57,12 @@ final class DataDamage {
             }
             file.getFD().sync();
         }
-        return new Done(before.size() + " bits flipped in the " + used + " bytes", readOtherwise(path, before));
+        return new Done(
+                before.size() + (before.size() == 1 ? " bit" : " bits") + " flipped in the " + used + " bytes",
+                readOtherwise(path, before));
     }
 
-    /** Flips one bit; returns the byte as it was before. */
+    /** Flips one bit and returns the original byte. */
     private static int flipped(RandomAccessFile file, long at, int bit) throws IOException {
         file.seek(at);
         int before = file.read();
@@ -88,19 +90,22 @@ final class DataDamage {
             file.getFD().sync();
         }
         long gone = used - Files.size(path);
-        return new Done("the last " + gone + " of the " + used + " bytes cut off", gone);
+        return new Done("truncated the last " + gone + " of the " + used + " bytes", gone);
     }
 
-    /** A file can be empty after a power failure: Ratis, for one, does not sync its snapshots. */
+    /**
+     * Returns the used length, or skips the fault if the file is empty. That can happen after a power failure: Ratis,
+     * for example, does not fsync its snapshots.
+     */
     private static long usedAtLeastTwo(RandomAccessFile file, Path path) throws IOException {
         long used = used(file);
         if (used < 2) {
-            throw new NotNowException(path + " is empty, there is nothing in it to damage");
+            throw new NotNowException(path + " is empty, so there is nothing to corrupt");
         }
         return used;
     }
 
-    /** The length without zeros at the end: logs reserve space in advance, and damage to the empty rest would have no effect. */
+    /** Returns the length without trailing zeros. Logs preallocate space, and corrupting that space has no effect. */
     private static long used(RandomAccessFile file) throws IOException {
         byte[] stretch = new byte[STRETCH];
         for (long end = file.length(); end > 0; ) {
@@ -135,7 +140,7 @@ final class DataDamage {
     private static FileTime changed(Path file) {
         try {
             return Files.getLastModifiedTime(file);
-        } catch (IOException gone) {
+        } catch (IOException e) {
             return FileTime.fromMillis(0);
         }
     }

@@ -4,11 +4,11 @@ import io.schism.nemesis.target.Damage.Part;
 import java.util.List;
 
 /**
- * Which data files of a node are its log and its snapshots, as patterns for paths in its data directory: {@code glob:wal/*}, {@code regex:wal/.+}. A later
- * pattern is used when the earlier ones match nothing.
+ * Patterns that identify a node's log and snapshot files, relative to its data directory, such as {@code glob:wal/*} or
+ * {@code regex:wal/.+}. The first pattern that matches any file is used.
  */
 public record DataFiles(List<String> log, List<String> snapshots) {
-    /** For systems that do not say. */
+    /** The value for systems that do not declare their data files. */
     public static final DataFiles UNKNOWN = new DataFiles(List.of(), List.of());
 
     public DataFiles {

@@ -10,22 +10,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The process that mounts and serves the disks of one run. It unmounts them and ends when the harness does, even by {@code kill -9}. Safe for several
- * threads, one order at a time.
+ * The helper process that mounts and serves the disks of one run. It unmounts them and exits when the harness exits,
+ * even after {@code kill -9}. Thread-safe; commands run one at a time.
  */
 final class DiskProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    /** Ctrl-C in the terminal must not end the disks before the nodes. */
+    /** Ignores terminal signals, so that Ctrl-C does not unmount the disks before the nodes have stopped. */
     private static final String SCRIPT = "trap '' INT HUP TERM QUIT TSTP; exec \"$@\"";
 
     private final LineProcess process;
 
     /**
-     * Starts it.
+     * Starts the process and waits until the disks are mounted.
      *
-     * @param disks arguments of {@link DiskServer}
-     * @param log receives messages of libfuse
-     * @throws FaultException when the disks cannot be mounted; nothing is left then
+     * @param disks the arguments of {@link DiskServer}
+     * @param log the file that receives libfuse's output
+     * @throws FaultException if the disks cannot be mounted; nothing is left behind
      */
     DiskProcess(List<String> disks, Path log) {
         List<String> command = new ArrayList<>(List.of(
@@ -41,7 +41,7 @@ final class DiskProcess implements AutoCloseable {
                 "-XX:-UsePerfData",
                 JvmOptions.ALLOW_NATIVE_ACCESS,
                 JvmOptions.ALLOW_UNSAFE,
-                // By default the JVM warns on its standard output, where the answers are.
+                // By default the JVM logs warnings to stdout, which carries the responses.
                 "-Xlog:disable",
                 "-Xlog:all=warning:stderr",
                 DiskServer.class.getName()));
@@ -52,7 +52,7 @@ final class DiskProcess implements AutoCloseable {
         try {
             process = new LineProcess(builder);
         } catch (IOException e) {
-            throw new FaultException("cannot start the process of the disks: " + e.getMessage(), e);
+            throw new FaultException("cannot start the disk server: " + e.getMessage(), e);
         }
         try {
             answer("ready");
@@ -63,16 +63,16 @@ final class DiskProcess implements AutoCloseable {
     }
 
     /**
-     * Sends an order.
+     * Sends a command and waits for the response.
      *
-     * @return the number in the answer
-     * @throws FaultException when it could not be done, with its reason
+     * @return the number in the response
+     * @throws FaultException if the command failed
      */
     synchronized long order(String line) {
         try {
             process.send(line);
         } catch (IOException e) {
-            throw new FaultException("the process of the disks is gone; see disks.log of the run", e);
+            throw new FaultException("the disk server has exited; see nodes/disks.log in the run directory", e);
         }
         return Long.parseLong(answer("ok").strip());
     }
@@ -81,18 +81,18 @@ final class DiskProcess implements AutoCloseable {
         try {
             String line = process.receive();
             if (line == null) {
-                throw new FaultException("the process of the disks is gone; see disks.log of the run");
+                throw new FaultException("the disk server has exited; see nodes/disks.log in the run directory");
             }
             if (!line.startsWith(good)) {
                 throw new FaultException(line.startsWith("failed ") ? line.substring("failed ".length()) : line);
             }
             return line.substring(good.length());
         } catch (IOException e) {
-            throw new FaultException("the process of the disks does not answer: " + e.getMessage(), e);
+            throw new FaultException("the disk server does not respond: " + e.getMessage(), e);
         }
     }
 
-    /** Ends it; it heals and unmounts first. */
+    /** Stops the process, which first heals and unmounts the disks. */
     @Override
     public void close() {
         process.end(PATIENCE);

@@ -19,37 +19,43 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The program that mounts the disks of one run. Arguments: {@code strangers} when processes of other users will use them, else {@code own}; then
- * name, directory and mount point of every disk. It prints {@code ready} or {@code failed WHY}, and then answers each order on its standard input
- * with {@code ok …} or {@code failed WHY}:
+ * The program that mounts the disks of one run. The first argument is {@code strangers} if processes of other users
+ * need access, otherwise {@code own}. The name, backing directory and mount point of each disk follow. The program
+ * prints {@code ready} or {@code failed REASON}, then responds to each command on stdin with {@code ok …} or
+ * {@code failed REASON}:
  *
  * <pre>
- * impair NAME KIND NUMBER    puts an impairment in force; answers with its identifier
- * affected NAME IDENTIFIER   answers how many operations it has hit
+ * impair NAME KIND NUMBER    activates an impairment; returns its identifier
+ * affected NAME IDENTIFIER   returns the number of operations it has affected
  * heal NAME IDENTIFIER
- * lose NAME                  loses what was not synced; answers how many bytes
+ * lose NAME                  discards unsynced writes; returns the number of bytes lost
  * </pre>
  *
- * <p>When its input ends, also because the harness was killed, it heals and unmounts all disks and ends.
+ * <p>When stdin closes, for example because the harness was killed, it heals and unmounts all disks and exits.
  */
 public final class DiskServer {
-    /** Only processes of the same user may use the disks. */
+    /** The argument that restricts the disks to processes of the same user. */
     public static final String OWN = "own";
 
-    /** Processes of other users may, too, as far as the modes of the files allow. */
+    /** The argument that also admits processes of other users, subject to file permissions. */
     public static final String STRANGERS = "strangers";
 
-    /** How often Linux looks for changes that are old enough to be written back. Old enough is as long as this here, and 30 s in Linux. */
+    /**
+     * The interval at which Linux looks for dirty data to write back. Here it is also the age at which data is written
+     * back; Linux uses 30 s for that.
+     */
     static final long WRITE_BACK_SECONDS = 5;
 
-    /** Only against waiting for ever: on a busy machine, a new JVM needs many seconds for its first mount. */
+    /**
+     * A generous limit that only prevents hangs: on a busy machine, a new JVM needs many seconds for its first mount.
+     */
     private static final long MOUNT_SECONDS = 120;
 
     private final Map<String, Volume> volumes = new LinkedHashMap<>();
 
     private DiskServer() {}
 
-    /** Runs until its input ends. */
+    /** Serves commands until stdin closes. */
     public static void main(String[] arguments) throws IOException {
         DiskServer server = new DiskServer();
         Map<Path, VolumeFileSystem> mounts = new LinkedHashMap<>();
@@ -60,11 +66,11 @@ public final class DiskServer {
                 say(out, server.answer(line));
             }
         } finally {
-            // Also when the harness is gone and nobody reads our answers.
+            // Also runs when the harness has died and writing a response fails.
             server.volumes.values().forEach(Volume::healAll);
             mounts.keySet().forEach(FuseMounts::detach);
         }
-        // Not exit(): threads of libfuse may still be in a call.
+        // Use halt() instead of exit(), because libfuse threads may still be inside a call.
         Runtime.getRuntime().halt(0);
     }
 
@@ -73,7 +79,7 @@ public final class DiskServer {
         out.flush();
     }
 
-    /** Mounts all disks; returns why that failed, or empty. */
+    /** Mounts all disks. Returns the reason for a failure, or empty on success. */
     private Optional<String> mount(String[] arguments, Map<Path, VolumeFileSystem> mounts) {
         ScheduledExecutorService kernel = Executors.newSingleThreadScheduledExecutor(DaemonThread.named("schism-disk"));
         String[] options = options(arguments[0].equals(STRANGERS));
@@ -89,8 +95,8 @@ public final class DiskServer {
                 if (!mounted(files, loop)) {
                     return Optional.of(
                             loop.isAlive()
-                                    ? "the kernel did not mount it within " + MOUNT_SECONDS + " s"
-                                    : "the kernel does not let us mount");
+                                    ? "the mount did not complete within " + MOUNT_SECONDS + " s"
+                                    : "the kernel denied the mount");
                 }
             } catch (UnsatisfiedLinkError missing) {
                 return Optional.of("libfuse.so.2 is not installed");
@@ -117,8 +123,9 @@ public final class DiskServer {
     }
 
     /**
-     * The kernel may cache the content of open files but no attributes, because a loss changes file sizes. Users of containers are not our own
-     * user and need {@code allow_other}. Then the kernel also has to check the modes of files, because we do everything with our own rights.
+     * Returns the mount options. The kernel may cache file contents but not attributes, because discarding unsynced
+     * writes changes file sizes. Containers run as other users and need {@code allow_other}. The kernel must then check
+     * permissions too, because this server does all I/O with its own privileges.
      */
     private static String[] options(boolean strangers) {
         String others = strangers ? ",allow_other,default_permissions" : "";
@@ -128,29 +135,32 @@ public final class DiskServer {
     }
 
     private String answer(String line) {
-        List<String> words = List.of(line.split(" "));
-        Volume volume = words.size() < 2 ? null : volumes.get(words.get(1));
+        List<String> fields = List.of(line.split(" "));
+        Volume volume = fields.size() < 2 ? null : volumes.get(fields.get(1));
         if (volume == null) {
-            return "failed there is no such disk: " + line;
+            return "failed no such disk: " + line;
         }
         try {
             return "ok "
-                    + switch (words.get(0)) {
-                        case "impair" -> volume.impair(impairment(words.get(2), Long.parseLong(words.get(3))));
-                        case "affected" -> volume.affected(Long.parseLong(words.get(2)));
+                    + switch (fields.get(0)) {
+                        case "impair" -> volume.impair(impairment(fields.get(2), Long.parseLong(fields.get(3))));
+                        case "affected" -> volume.affected(Long.parseLong(fields.get(2)));
                         case "heal" -> {
-                            volume.heal(Long.parseLong(words.get(2)));
+                            volume.heal(Long.parseLong(fields.get(2)));
                             yield 0L;
                         }
                         case "lose" -> volume.loseUnsynced();
-                        default -> throw new IllegalArgumentException("what is " + words.get(0) + "?");
+                        default -> throw new IllegalArgumentException("unknown command: " + fields.get(0));
                     };
         } catch (IOException | IllegalArgumentException e) {
             return "failed " + String.valueOf(e).replace('\n', ' ');
         }
     }
 
-    /** An impairment as an order names it: its kind, and its number of milliseconds or of writes a second if it has one. */
+    /**
+     * Encodes an impairment for the {@code impair} command: its kind, then its delay in milliseconds, its writes per
+     * second, or 0.
+     */
     static String words(DiskImpairment impairment) {
         long number = 0;
         if (impairment instanceof DiskImpairment.SlowSync slow) {
@@ -173,7 +183,7 @@ public final class DiskServer {
             case "hung" -> new DiskImpairment.Hung();
             case "throttled" -> new DiskImpairment.Throttled((int) number);
             case "read-only" -> new DiskImpairment.ReadOnly();
-            default -> throw new IllegalArgumentException("impairment (" + kind + ") is not known");
+            default -> throw new IllegalArgumentException("unknown impairment: " + kind);
         };
     }
 }

@@ -10,24 +10,24 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What would be left of one file after a power failure: its durable size, and the durable content of every page that has changed since. The file
- * itself has what was written last. Safe for several threads.
+ * Tracks the state of one file that would survive a power failure: its durable size, and the durable content of every
+ * dirty page. The backing file holds the latest writes. Thread-safe.
  */
 final class Durability {
     static final int PAGE = 4096;
     private static final byte[] HOLE = new byte[0];
 
-    /** Pages that were written to. All others contain zeros. */
+    /** The pages that have been written. All other pages are holes. */
     private final BitSet blocks = new BitSet();
 
     private final Map<Integer, byte[]> before = new HashMap<>();
     private long durableSize;
     private long size;
     private long unsynced;
-    /** Whether there were unsynced changes at the last call of {@link #age}. */
+    /** Whether the file had unsynced changes at the last call of {@link #age}. */
     private boolean old;
 
-    /** An existing file, all of it durable. */
+    /** Tracks an existing file whose content is entirely durable. */
     Durability(long size) {
         this.size = size;
         durableSize = size;
@@ -50,7 +50,7 @@ final class Durability {
         return length;
     }
 
-    /** Changes the length of the file; new space is a hole. */
+    /** Changes the length of the file. Added space is a hole. */
     synchronized void resize(FileChannel file, long wanted) throws IOException {
         if (wanted > size) {
             file.write(ByteBuffer.wrap(new byte[1]), wanted - 1);
@@ -74,7 +74,7 @@ final class Durability {
         old = false;
     }
 
-    /** Called again and again: makes durable what nobody has synced since the last call. */
+    /** Simulates periodic write-back: makes the file durable if it has been dirty since the previous call. */
     synchronized void age() {
         if (old) {
             settle();
@@ -83,13 +83,13 @@ final class Durability {
         }
     }
 
-    /** The same, after a sync of the real file. */
+    /** Fsyncs the backing file and marks everything written so far as durable. */
     synchronized void settle(FileChannel file, boolean dataOnly) throws IOException {
         file.force(!dataOnly);
         settle();
     }
 
-    /** Restores the file to what is durable; returns how many bytes were written since. */
+    /** Rolls the file back to its durable state and returns the number of unsynced bytes lost. */
     synchronized long restore(Path path) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.setLength(durableSize);
@@ -129,7 +129,7 @@ final class Durability {
         return Math.toIntExact(offset / PAGE);
     }
 
-    /** The number of pages for so many bytes. */
+    /** Returns the number of pages needed for the given number of bytes. */
     private static int pages(long bytes) {
         return Math.toIntExact((bytes + PAGE - 1) / PAGE);
     }

@@ -8,18 +8,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The mounts of this machine that are Schism's. Stateless. */
+/** Lists and unmounts Schism's FUSE mounts on this machine. Stateless. */
 public final class FuseMounts {
-    /** The type under which the kernel lists them. */
+    /** The file system type in {@code /proc/self/mounts}. */
     private static final String TYPE = "fuse.schism";
 
     private static final Path SETTINGS = Path.of("/etc/fuse.conf");
-    /** Only against waiting for ever. */
+    /** A generous limit that only prevents hangs. */
     private static final long PROGRAM_SECONDS = 60;
 
     private FuseMounts() {}
 
-    /** All of them, also those that killed runs left. */
+    /** Returns all mount points, including those left behind by killed runs. */
     public static List<Path> all() {
         try {
             return Files.readAllLines(Path.of("/proc/self/mounts"), StandardCharsets.UTF_8).stream()
@@ -32,7 +32,7 @@ public final class FuseMounts {
         }
     }
 
-    /** The kernel writes space, tab, newline and backslash as three octal digits. */
+    /** Decodes a mount point. The kernel escapes space, tab, newline and backslash as three octal digits. */
     private static String unescaped(String field) {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < field.length(); i++) {
@@ -46,7 +46,7 @@ public final class FuseMounts {
         return text.toString();
     }
 
-    /** Unmounts it, even while it is in use; returns whether it is gone. */
+    /** Unmounts lazily, even if the mount is busy. Returns whether the mount is gone. */
     public static boolean detach(Path mount) {
         for (String program : List.of("fusermount -u -z", "fusermount3 -u -z", "umount -l")) {
             if (!all().contains(mount)) {
@@ -65,7 +65,10 @@ public final class FuseMounts {
         }
     }
 
-    /** Whether we may let other users into our mounts: root always may, others need a line in {@code /etc/fuse.conf}. */
+    /**
+     * Returns whether {@code allow_other} is permitted: always for root, otherwise only if {@code /etc/fuse.conf}
+     * enables it.
+     */
     static boolean othersMayLook() {
         if (root()) {
             return true;

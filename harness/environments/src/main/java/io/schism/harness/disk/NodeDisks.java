@@ -18,9 +18,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk for every node of a run: a file system of its own, mounted through FUSE over the node's data directory. Where it cannot be mounted, nodes use
- * their directories, and faults that need a disk are refused with the reason; damage to files needs none. Made before the nodes start, closed
- * when they are dead. Safe for several threads.
+ * Gives every node of a run its own FUSE file system, backed by the node's data directory. If mounting is not possible,
+ * nodes use their directories directly and disk faults are reported as unsupported; file corruption still works. Create
+ * it before the nodes start and close it after they have stopped. Thread-safe.
  */
 public final class NodeDisks implements DiskControl, AutoCloseable {
     private static final Path DEVICE = Path.of("/dev/fuse");
@@ -45,17 +45,17 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         this.refusal = refusal;
     }
 
-    /** Refuses disks and damage for this reason. */
+    /** Returns an instance that reports disk faults and file corruption as unsupported for the given reason. */
     public static NodeDisks refused(String reason) {
         return new NodeDisks(Map.of(), Map.of(), null, Optional.of(reason), Optional.of(reason));
     }
 
     /**
-     * Makes them.
+     * Creates the data directories and mounts the disks.
      *
-     * @param nodes the members
-     * @param run directory of the run: data is stored in {@code data/}, disks are mounted in {@code disks/}
-     * @param strangers whether processes of other users will use them, such as those in containers
+     * @param nodes the cluster members
+     * @param run the run directory; data is stored in {@code data/} and disks are mounted in {@code disks/}
+     * @param strangers whether processes of other users, such as those in containers, need access
      */
     public static NodeDisks create(List<Node> nodes, Path run, boolean strangers) {
         Map<Node, Path> stored = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
                 arguments.addAll(List.of(node.name(), data.toString(), mount.toString()));
             }
         } catch (IOException e) {
-            return refused("the directories for it cannot be made (" + e + "); choose another --runs");
+            return refused("cannot create the data directories (" + e + "); choose another --runs directory");
         }
         Optional<String> impossible = impossible(strangers);
         if (impossible.isEmpty()) {
@@ -81,8 +81,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
                 DiskProcess process = new DiskProcess(arguments, log);
                 return new NodeDisks(stored, mounts, process, Optional.empty(), Optional.empty());
             } catch (FaultException | IOException e) {
-                impossible = Optional.of("no disk can be mounted (" + e.getMessage()
-                        + "); be root or have fusermount, and libfuse2 (Debian: apt-get install libfuse2 fuse3)");
+                impossible = Optional.of("cannot mount a disk (" + e.getMessage()
+                        + "); install libfuse2, and run as root or install fusermount"
+                        + " (Debian: apt-get install libfuse2 fuse3)");
             }
         }
         NodeDisks without = new NodeDisks(stored, Map.of(), null, impossible, Optional.empty());
@@ -93,22 +94,25 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     private static Optional<String> impossible(boolean strangers) {
         if (!Files.isReadable(DEVICE) || !Files.isWritable(DEVICE)) {
             return Optional.of(
-                    "no disk can be mounted (" + DEVICE + " is not there or not ours to use); load the kernel's"
-                            + " module fuse, or give the container Schism runs in --device /dev/fuse --cap-add SYS_ADMIN");
+                    "cannot mount a disk (" + DEVICE + " is missing or not accessible); load the fuse kernel module,"
+                            + " or start Schism's container with --device /dev/fuse --cap-add SYS_ADMIN");
         }
         if (strangers && !FuseMounts.othersMayLook()) {
-            return Optional.of("containers may not look into mounts of ours; be root, or write the line"
-                    + " user_allow_other into /etc/fuse.conf");
+            return Optional.of("containers cannot access this user's FUSE mounts; run as root, or add the line"
+                    + " user_allow_other to /etc/fuse.conf");
         }
         return Optional.empty();
     }
 
-    /** The data directory for a node's process: on its disk if there is one; empty when disks are refused. */
+    /**
+     * Returns the data directory for a node's process: its mount point if mounted, otherwise the backing directory.
+     * Empty if neither disk faults nor file corruption are supported.
+     */
     public Optional<Path> data(Node node) {
         return Optional.ofNullable(mounts.getOrDefault(node, stored.get(node))).filter(path -> refusal.isEmpty());
     }
 
-    /** Sets which data files are which, once the system is known. */
+    /** Sets the patterns of the log and snapshot files, once the system is known. */
     public void files(DataFiles known) {
         files = known;
     }
@@ -122,9 +126,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     public Optional<String> refusal(Damage damage) {
         return refusal.isPresent() || !files.of(damage.part()).isEmpty()
                 ? refusal
-                : Optional.of("the system does not say which files are its "
+                : Optional.of("the system does not declare which files are its "
                         + (damage.part() == Damage.Part.WAL ? "log" : "snapshots")
-                        + "; implement logFiles and snapshotFiles of ProcessCluster");
+                        + "; implement logFiles and snapshotFiles in ProcessCluster");
     }
 
     @Override
@@ -141,7 +145,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     public Damage.Done damage(Node node, Damage damage, long seed) {
         Path directory = stored.get(node);
         if (directory == null) {
-            throw new FaultException("there is no disk of " + node + " in this run");
+            throw new FaultException(node + " has no disk in this run");
         }
         return DataDamage.inflict(directory, files, damage, seed);
     }
@@ -158,7 +162,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         return process.order(line);
     }
 
-    /** Unmounts all disks. Their data stays. */
+    /** Unmounts all disks and keeps their data. */
     @Override
     public void close() {
         if (process != null) {
@@ -168,9 +172,9 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
     }
 
     /**
-     * Unmounts all disks and removes their data.
+     * Unmounts all disks and deletes their data.
      *
-     * @throws FaultException when something stays
+     * @throws FaultException if a mount or directory cannot be removed
      */
     public void discard() {
         close();
@@ -179,7 +183,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
                 DirectoryTree.remove(directory);
                 deleteIfEmpty(Objects.requireNonNull(directory.getParent()));
             } catch (IOException e) {
-                throw new FaultException("the data in " + directory + " is not removed (" + e + ")", e);
+                throw new FaultException("could not delete the data in " + directory + " (" + e + ")", e);
             }
         }
     }
@@ -188,7 +192,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         List<String> left = new ArrayList<>();
         for (Path mount : mounts.values()) {
             if (!FuseMounts.detach(mount)) {
-                left.add(mount + " is still mounted; umount -l " + mount);
+                left.add(mount + " is still mounted; run umount -l " + mount);
                 continue;
             }
             deleteIfEmpty(mount);
@@ -203,7 +207,7 @@ public final class NodeDisks implements DiskControl, AutoCloseable {
         try {
             Files.deleteIfExists(directory);
         } catch (IOException notEmpty) {
-            return; // others are still in it
+            return; // the directory still has other entries
         }
     }
 

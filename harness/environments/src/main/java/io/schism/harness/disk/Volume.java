@@ -23,15 +23,17 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
 
 /**
- * The disk of one node, over a directory. Every operation first passes the impairments in force and then goes to the file. What
- * {@link #loseUnsynced} would restore is kept in memory. Safe for several threads.
+ * The disk of one node, backed by a directory. Every operation passes through the active impairments before it reaches
+ * the file. The data that {@link #loseUnsynced} restores is kept in memory. Thread-safe.
  *
- * <p>After a loss each file has the content and the size of its last sync ({@code fsync}, {@code fdatasync}, {@code O_SYNC}, {@code O_DSYNC}) or write-back
- * ({@link #writeBack}, as a kernel does with changes that are some seconds old), page by page. Directories are durable at once, as on a file system whose journal is
- * written by the next sync of any file: a file that was created or renamed is there after a loss, perhaps empty, and a removed one is gone.
+ * <p>After a power failure, each file has the size and, page by page, the content of its last sync ({@code fsync},
+ * {@code fdatasync}, {@code O_SYNC}, {@code O_DSYNC}) or write-back ({@link #writeBack}, which mimics the kernel
+ * flushing data that is a few seconds old). Directory changes are durable immediately, as on a file system whose
+ * journal is committed by the next sync of any file: a created or renamed file survives, possibly empty, and a deleted
+ * file stays deleted.
  *
- * <p>On a full disk every write fails, also to reserved space, as on storage that copies on write. Otherwise etcd and Ratis, whose logs reserve
- * megabytes in advance, would not notice for minutes.
+ * <p>On a full disk every write fails, even to preallocated space, as on copy-on-write storage. Otherwise etcd and
+ * Ratis, which preallocate megabytes for their logs, would not notice for minutes.
  */
 final class Volume {
     private static final String INODE = "unix:ino";
@@ -42,35 +44,36 @@ final class Volume {
     private final Map<Long, ActiveDiskImpairment> impairments = new ConcurrentHashMap<>();
     private final AtomicLong numbers = new AtomicLong();
     /**
-     * Shared by changes of single files and directories. A loss and a write-back concern all files at once and lock it alone: no file may come or go
-     * meanwhile, and the kernel removes some a little after the node that had them open was killed.
+     * Held shared by changes to single files and directories, and exclusively by power failures and write-back, which
+     * affect all files. No file may appear or disappear during those, and the kernel deletes some files shortly after
+     * the node that had them open was killed.
      */
     private final ReadWriteLock moment = new ReentrantReadWriteLock();
 
-    /** The disk whose files are kept under this directory. */
+    /** Creates a disk backed by the given directory. */
     Volume(Path root) {
         this.root = root;
     }
 
-    /** Where a file of this disk is stored. */
+    /** Returns the backing file for a path on this disk. */
     Path place(String path) {
         return root.resolve(path.substring(1));
     }
 
-    /** Puts an impairment in force; returns its number for {@link #affected} and {@link #heal}. */
+    /** Activates an impairment and returns its ID for {@link #affected} and {@link #heal}. */
     long impair(DiskImpairment wanted) {
         long number = numbers.incrementAndGet();
         impairments.put(number, ActiveDiskImpairment.of(wanted));
         return number;
     }
 
-    /** How many operations this impairment has failed or delayed; 0 when it has ended. */
+    /** Returns how many operations the impairment has failed or delayed, or 0 once it is healed. */
     long affected(long number) {
         ActiveDiskImpairment impairment = impairments.get(number);
         return impairment == null ? 0 : impairment.affected();
     }
 
-    /** Ends an impairment and lets waiting operations go on. Does nothing when it has ended. */
+    /** Heals an impairment and releases the operations that it blocks. Idempotent. */
     void heal(long number) {
         ActiveDiskImpairment impairment = impairments.remove(number);
         if (impairment != null) {
@@ -78,17 +81,17 @@ final class Volume {
         }
     }
 
-    /** Ends all impairments. */
+    /** Heals all impairments. */
     void healAll() {
         impairments.keySet().forEach(this::heal);
     }
 
-    /** Whether the disk shall report that no space is left. */
+    /** Returns whether the disk should report that no space is left. */
     boolean full() {
         return impairments.values().stream().anyMatch(ActiveDiskImpairment::full);
     }
 
-    /** Makes files durable that were not synced between two calls, as a kernel does by itself with old changes. */
+    /** Makes files durable that have been dirty since the previous call, like the kernel's periodic write-back. */
     void writeBack() {
         if (!impairments.values().stream().allMatch(ActiveDiskImpairment::writesBack)) {
             return;
@@ -101,7 +104,7 @@ final class Volume {
         }
     }
 
-    /** Restores all files to what is durable; returns how many bytes were lost. */
+    /** Rolls all files back to their durable state and returns the number of bytes lost. */
     long loseUnsynced() throws IOException {
         moment.writeLock().lock();
         try (Stream<Path> files = Files.walk(root)) {
@@ -128,7 +131,7 @@ final class Volume {
         return register(channel, durability(file, channel.size()), synchronous);
     }
 
-    /** Makes and opens an empty file and returns its handle. */
+    /** Creates and opens an empty file and returns its handle. */
     long create(String path, int mode, boolean synchronous, Caller caller) throws IOException {
         admit(Operation.CREATE, caller);
         moment.readLock().lock();
@@ -167,7 +170,7 @@ final class Volume {
         }
     }
 
-    /** Reads into the buffer from this offset, up to the end of the file. */
+    /** Fills the buffer from the given offset, stopping at the end of the file. */
     void read(long handle, ByteBuffer bytes, long offset, Caller caller) throws IOException {
         OpenFile file = opened(handle);
         admit(Operation.READ, caller);
@@ -181,7 +184,7 @@ final class Volume {
         }
     }
 
-    /** Writes all of the buffer at this offset, or nothing. */
+    /** Writes the whole buffer at the given offset, or nothing. */
     int write(long handle, ByteBuffer bytes, long offset, Caller caller) throws IOException {
         OpenFile file = opened(handle);
         admit(Operation.WRITE, caller);
@@ -198,12 +201,12 @@ final class Volume {
         return written;
     }
 
-    /** Makes everything durable that was written to the file, through any handle. */
+    /** Makes all writes to the file durable, including those made through other handles. */
     void sync(long handle, boolean dataOnly, Caller caller) throws IOException {
         sync(handle, dataOnly, Operation.SYNC, caller);
     }
 
-    /** The same with what it is to impairments: {@link Operation#SYNC} or {@link Operation#SYNC_STATE}. */
+    /** Syncs the file, presenting the call to impairments as {@link Operation#SYNC} or {@link Operation#SYNC_STATE}. */
     void sync(long handle, boolean dataOnly, Operation operation, Caller caller) throws IOException {
         OpenFile file = opened(handle);
         admit(operation, caller);
@@ -215,7 +218,7 @@ final class Volume {
         }
     }
 
-    /** Syncs a directory. It is durable anyway, but on a slow disk this takes time, too. */
+    /** Syncs a directory. Directories are always durable, but a slow disk still delays the call. */
     void syncDirectory(Caller caller) throws IOException {
         admit(Operation.SYNC, caller);
     }
@@ -244,7 +247,7 @@ final class Volume {
         }
     }
 
-    /** Reserves space and makes the file at least so long. */
+    /** Preallocates space, growing the file to at least the given size. */
     void reserve(long handle, long size, Caller caller) throws IOException {
         OpenFile file = opened(handle);
         admit(Operation.CREATE, caller);
@@ -253,7 +256,7 @@ final class Volume {
         }
     }
 
-    /** Makes a directory. */
+    /** Creates a directory. */
     void createDirectory(String path, int mode, Caller caller) throws IOException {
         admit(Operation.CREATE, caller);
         change(() -> {
@@ -272,7 +275,7 @@ final class Volume {
         });
     }
 
-    /** Renames a file; replaces a file of that name. */
+    /** Renames a file, replacing any existing target. */
     void rename(String from, String to, Caller caller) throws IOException {
         admit(Operation.CHANGE, caller);
         Path target = place(to);
@@ -284,13 +287,13 @@ final class Volume {
         });
     }
 
-    /** Makes a hard link. */
+    /** Creates a hard link. */
     void link(String from, String to, Caller caller) throws IOException {
         admit(Operation.CREATE, caller);
         change(() -> Files.createLink(place(to), place(from)));
     }
 
-    /** Makes a symbolic link. */
+    /** Creates a symbolic link. */
     void symlink(String target, String path, Caller caller) throws IOException {
         admit(Operation.CREATE, caller);
         change(() -> Files.createSymbolicLink(place(path), Path.of(target)));
@@ -302,7 +305,7 @@ final class Volume {
         Files.setAttribute(place(path), "unix:" + name, value, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** A change of a directory. */
+    /** A modification of a directory. */
     @FunctionalInterface
     private interface Change {
         void make() throws IOException;
@@ -317,7 +320,7 @@ final class Volume {
         }
     }
 
-    /** Forgets a file when its last name goes: the next new file may get its inode number. */
+    /** Drops a file's state when its last link is removed, because a new file may reuse the inode number. */
     private void forgetIfLast(Path file) throws IOException {
         if (((Number) Files.getAttribute(file, "unix:nlink", LinkOption.NOFOLLOW_LINKS)).intValue() == 1) {
             durabilities.remove(inode(file));
@@ -340,7 +343,7 @@ final class Volume {
         return file;
     }
 
-    /** Passes every impairment, also one that begins while the operation waits for another. */
+    /** Passes the operation through every impairment, including any that starts while the operation is blocked. */
     private void admit(Operation operation, Caller caller) throws IOException {
         Set<ActiveDiskImpairment> passed = new HashSet<>();
         while (!passed.containsAll(impairments.values())) {
@@ -353,14 +356,15 @@ final class Volume {
     }
 
     /**
-     * An open file.
+     * An open file handle.
      *
-     * @param durability shared by all handles of the file
-     * @param synchronous whether every write through this handle is durable at once ({@code O_SYNC}, {@code O_DSYNC})
+     * @param durability the state shared by all handles of the file
+     * @param synchronous whether every write through this handle is immediately durable ({@code O_SYNC},
+     *     {@code O_DSYNC})
      */
     private record OpenFile(FileChannel channel, Durability durability, boolean synchronous) {}
 
-    /** An impaired disk has refused an operation. */
+    /** Thrown when an impairment rejects an operation. */
     static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -369,7 +373,7 @@ final class Volume {
         enum Reason {
             NO_SPACE,
             READ_ONLY,
-            /** The caller was killed while it waited. */
+            /** The caller was killed while the operation was blocked. */
             INTERRUPTED
         }
 

@@ -32,15 +32,15 @@ import ru.serce.jnrfuse.struct.Statvfs;
 import ru.serce.jnrfuse.struct.Timespec;
 
 /**
- * Offers a volume to libfuse: translates calls, handles and errors. Public because the binding of libfuse looks up its methods. Called by many
- * threads of libfuse.
+ * Exposes a volume through libfuse, translating calls, handles and errors. Public because the libfuse binding finds its
+ * methods by reflection. Called concurrently by libfuse threads.
  */
 public final class VolumeFileSystem extends FuseStubFS {
     private static final String ATTRIBUTES = "unix:mode,ino,nlink,uid,gid,size,lastAccessTime,lastModifiedTime,ctime";
     /** The value on x86-64 and aarch64; {@code O_SYNC} includes this bit. */
     private static final int O_DSYNC = 0x1000;
 
-    /** All bits of a mode but setuid and setgid: the files belong to us, and nobody shall run programs with our rights. */
+    /** All mode bits except setuid and setgid, which would let others run programs as the owner of this process. */
     private static final int PERMISSIONS = 01777;
 
     private static final int FALLOCATE_KEEP_SIZE = 1;
@@ -56,12 +56,12 @@ public final class VolumeFileSystem extends FuseStubFS {
         this.volume = volume;
     }
 
-    /** Opens when the kernel has mounted the file system. */
+    /** Returns a latch that opens when the kernel has mounted the file system. */
     CountDownLatch mountedLatch() {
         return mountedLatch;
     }
 
-    /** Work on files. */
+    /** A file operation that returns a FUSE result code. */
     @FunctionalInterface
     private interface Work {
         int run() throws IOException;
@@ -112,7 +112,7 @@ public final class VolumeFileSystem extends FuseStubFS {
         return connection;
     }
 
-    /** Does nothing: the server unmounts itself, because this method of the binding does not wait. */
+    /** Does nothing. The server does the unmounting, because the binding's implementation does not wait for it. */
     @Override
     public void umount() {}
 
@@ -172,8 +172,8 @@ public final class VolumeFileSystem extends FuseStubFS {
     }
 
     /**
-     * Whether a program has removed this file while it was open. libfuse renames it then, and removes it when it is closed, which the kernel reports only
-     * some time later. etcd does not start when it finds one in a directory that it has just emptied.
+     * Returns whether this file was deleted while open. libfuse renames such a file and deletes it on close, which the
+     * kernel reports with a delay. etcd fails to start if it finds one in a directory that it has just emptied.
      */
     private static boolean removed(Path entry) {
         return entry.getFileName().toString().startsWith(".fuse_hidden");
@@ -399,16 +399,16 @@ public final class VolumeFileSystem extends FuseStubFS {
     }
 
     @Override
-    public int statfs(String path, Statvfs answer) {
+    public int statfs(String path, Statvfs stats) {
         return answer(() -> {
             FileStore store = Files.getFileStore(volume.place(path));
             long block = 4096;
-            answer.f_bsize.set(block);
-            answer.f_frsize.set(block);
-            answer.f_blocks.set(store.getTotalSpace() / block);
-            answer.f_bfree.set(volume.full() ? 0 : store.getUnallocatedSpace() / block);
-            answer.f_bavail.set(volume.full() ? 0 : store.getUsableSpace() / block);
-            answer.f_namemax.set(255);
+            stats.f_bsize.set(block);
+            stats.f_frsize.set(block);
+            stats.f_blocks.set(store.getTotalSpace() / block);
+            stats.f_bfree.set(volume.full() ? 0 : store.getUnallocatedSpace() / block);
+            stats.f_bavail.set(volume.full() ? 0 : store.getUsableSpace() / block);
+            stats.f_namemax.set(255);
             return 0;
         });
     }

@@ -1,7 +1,7 @@
 /**
- * A disk for each node, which can be impaired and lose power. {@link io.schism.harness.disk.NodeDisks} is the control for faults and environments.
- * {@link io.schism.harness.disk.DiskServer} is a program of its own that mounts the disks through libfuse; a {@code Volume} is one disk, without the
- * kernel.
+ * Per-node disks that can be impaired and can lose power. {@link io.schism.harness.disk.NodeDisks} is the entry point
+ * for faults and environments. {@link io.schism.harness.disk.DiskServer} is a separate program that mounts the disks
+ * through libfuse. A {@code Volume} implements one disk, independently of the kernel.
  */
 @NullMarked
 package io.schism.harness.disk;

@@ -4,24 +4,24 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** What is done to the packets of some links. Used by one thread. */
+/** An effect, such as delay or corruption, on the packets of a set of links. Not thread-safe. */
 interface Impairment {
     double NANOS_A_SECOND = 1e9;
-    /** How long a packet may wait for a slow line; later ones are lost. */
+    /** The longest time that a packet may queue on a rate-limited link. Packets that would wait longer are dropped. */
     long ROOM_NANOS = 500_000_000;
 
     /**
-     * Decides about a packet.
+     * Applies the impairment to a packet.
      *
-     * @param link the packet's link; packets of other links do not influence it
-     * @param now a time in nanoseconds that never goes back
-     * @return whether anything was done to the packet
+     * @param link the packet's link; each link has its own state
+     * @param now a monotonic time in nanoseconds
+     * @return whether the packet was affected
      */
     boolean on(String link, long now, PacketTreatment treatment);
 
     /**
-     * The impairment for these words: {@code delay NANOS NANOS CORRELATION}, {@code duplicate PROBABILITY},
-     * {@code reorder PROBABILITY NANOS}, {@code corrupt PROBABILITY} or {@code rate BYTES_A_SECOND}.
+     * Parses {@code delay NANOS JITTER_NANOS CORRELATION}, {@code duplicate PROBABILITY}, {@code reorder PROBABILITY
+     * NANOS}, {@code corrupt PROBABILITY} or {@code rate BYTES_PER_SECOND}.
      */
     static Impairment parse(String[] words, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -32,14 +32,14 @@ interface Impairment {
             case "reorder" -> reorder(Double.parseDouble(words[1]), Long.parseLong(words[2]), random);
             case "rate" -> rate(Long.parseLong(words[1]));
             case "corrupt" -> corrupt(Double.parseDouble(words[1]), random);
-            default -> throw new IllegalArgumentException("impairment (" + words[0] + ") is not known");
+            default -> throw new IllegalArgumentException("unknown impairment: " + words[0]);
         };
     }
 
     /**
-     * Delays all packets and keeps them in order.
+     * Delays all packets and preserves their order.
      *
-     * @param correlation how much one delay depends on the one before, 0 to 1
+     * @param correlation how strongly each delay depends on the previous one, from 0 to 1
      */
     static Impairment delay(long delay, long jitter, double correlation, SplittableRandom random) {
         Map<String, Line> lines = new HashMap<>();
@@ -55,7 +55,7 @@ interface Impairment {
         };
     }
 
-    /** Delays most packets, so that the others overtake them. Counts those that did overtake one. */
+    /** Delays most packets so that the rest overtake them. Only packets that overtook another count as affected. */
     static Impairment reorder(double probability, long delay, SplittableRandom random) {
         Map<String, Line> lines = new HashMap<>();
         return (link, now, treatment) -> {
@@ -80,7 +80,10 @@ interface Impairment {
         };
     }
 
-    /** A slow line: each packet takes time for its bytes and waits for those before it. What would wait too long is lost. */
+    /**
+     * Limits bandwidth. Each packet queues behind earlier ones for its transmission time, and is dropped if the queue
+     * is too long.
+     */
     static Impairment rate(long bytesPerSecond) {
         Map<String, Line> lines = new HashMap<>();
         return (link, now, treatment) -> {
@@ -97,7 +100,7 @@ interface Impairment {
         };
     }
 
-    /** Flips a bit behind the IP header, which the receiver finds by the checksum. */
+    /** Flips a bit after the IP header, which makes the receiver's checksum fail. */
     static Impairment corrupt(double probability, SplittableRandom random) {
         return (link, now, treatment) -> {
             boolean hit = random.nextDouble() < probability;
@@ -108,7 +111,7 @@ interface Impairment {
         };
     }
 
-    /** What an impairment remembers about one link. */
+    /** The state of an impairment for one link. */
     final class Line {
         private boolean used;
         private long until;

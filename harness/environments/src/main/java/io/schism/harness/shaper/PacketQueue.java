@@ -11,8 +11,8 @@ import jnr.ffi.Runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kernel's packet queue, and a raw socket to send copies, which the queue cannot do. Both mark packets, so that no rule queues them again. One
- * thread takes packets; several may accept and send them.
+ * A netfilter queue (NFQUEUE), plus a raw socket for sending duplicates, which the queue cannot do. Both mark packets
+ * so that no rule queues them again. Only one thread may take packets; any thread may accept or send them.
  */
 final class PacketQueue {
     private static final int ROOM = 16_384;
@@ -44,12 +44,12 @@ final class PacketQueue {
         this.mark = mark;
         netlink = opened(AF_NETLINK, NETLINK_NETFILTER);
         raw = opened(AF_INET, IPPROTO_RAW);
-        // With a small buffer a burst would be lost, and loss is another fault.
+        // A small buffer would drop packets in a burst, and packet loss is a separate fault.
         try {
             set(netlink, SOL_SOCKET, SO_RCVBUFFORCE, RECEIVE_BUFFER);
         } catch (IOException e) {
             throw new IOException(
-                    "a container of a rootless engine may not have so large a buffer, and would lose packets", e);
+                    "cannot enlarge the receive buffer (rootless containers may not), so packets would be lost", e);
         }
         set(netlink, SOL_NETLINK, NETLINK_NO_ENOBUFS, 1);
         set(raw, SOL_SOCKET, SO_MARK, mark);
@@ -62,8 +62,8 @@ final class PacketQueue {
     /**
      * Binds to a queue.
      *
-     * @param mark put on packets that pass
-     * @throws IOException when the kernel does not allow it
+     * @param mark the firewall mark to set on accepted packets
+     * @throws IOException if the kernel rejects the request
      */
     static PacketQueue open(int queue, int mark) throws IOException {
         return new PacketQueue(LibraryLoader.create(SystemCalls.class).load("c"), queue, mark);
@@ -81,7 +81,9 @@ final class PacketQueue {
         throw failed("receive from the packet queue");
     }
 
-    /** Lets a packet pass, with new bytes unless they are null. Ignores packets that are gone. */
+    /**
+     * Accepts a packet, replacing its content unless {@code bytes} is null. Ignores packets that are no longer queued.
+     */
     void accept(int packet, byte @Nullable [] bytes) {
         byte[] verdict = QueueMessages.accept(queue, packet, mark, bytes);
         calls.send(netlink, verdict, verdict.length, 0);
@@ -93,7 +95,7 @@ final class PacketQueue {
         calls.send(netlink, verdict, verdict.length, 0);
     }
 
-    /** Sends a copy to the packet's destination, which may be this machine. It is not queued again. */
+    /** Sends a duplicate to the packet's destination, which may be this machine. The duplicate is not queued again. */
     void send(QueuedPacket packet) {
         byte[] to = ByteBuffer.allocate(16)
                 .order(ByteOrder.nativeOrder())
@@ -106,12 +108,12 @@ final class PacketQueue {
 
     private void agreed(byte[] request) throws IOException {
         if (calls.send(netlink, request, request.length, 0) < 0) {
-            throw failed("talk to the packet queue");
+            throw failed("configure the packet queue");
         }
         long length = calls.recv(netlink, received, received.length, 0);
         int error = length < 0 ? lastError() : QueueMessages.answer(received, (int) length);
         if (error != 0) {
-            throw new IOException("the kernel does not give us its packet queue " + queue + " (error " + error + ")");
+            throw new IOException("cannot bind to packet queue " + queue + " (errno " + error + ")");
         }
     }
 
@@ -129,19 +131,19 @@ final class PacketQueue {
                 .putInt(value)
                 .array();
         if (calls.setsockopt(socket, level, option, bytes, bytes.length) < 0) {
-            throw failed("set option " + option + " of a socket");
+            throw failed("set socket option " + option);
         }
     }
 
     private IOException failed(String what) {
-        return new IOException("cannot " + what + " (error " + lastError() + ")");
+        return new IOException("cannot " + what + " (errno " + lastError() + ")");
     }
 
     private int lastError() {
         return LastError.getLastError(Runtime.getRuntime(calls));
     }
 
-    /** Functions of the C library, as it names them; negative results are failures. Public because jnr-ffi implements it. */
+    /** The libc functions used here. A negative result means failure. Public because jnr-ffi implements it. */
     public interface SystemCalls {
         int socket(int domain, int type, int protocol);
 

@@ -2,7 +2,7 @@ package io.schism.harness.shaper;
 
 import org.jspecify.annotations.Nullable;
 
-/** What happens to one packet, by all impairments on its link together. Used by one thread. */
+/** The combined effect of all impairments on one packet. Not thread-safe. */
 final class PacketTreatment {
     private final QueuedPacket packet;
     private long delay;
@@ -18,49 +18,49 @@ final class PacketTreatment {
         return packet;
     }
 
-    /** Delays it by so many more nanoseconds. */
+    /** Adds to the packet's delay. */
     void delay(long nanos) {
         delay += nanos;
     }
 
-    /** Drops it. */
+    /** Drops the packet. */
     void lose() {
         lost = true;
     }
 
-    /** Sends one more copy. */
+    /** Adds one duplicate of the packet. */
     void duplicate() {
         copies++;
     }
 
-    /** How many bits it has behind the IP header. */
+    /** Returns the number of bits after the IP header. */
     int bits() {
         return (packet.bytes().length - packet.headerLength()) * Byte.SIZE;
     }
 
-    /** Flips one of those bits. */
+    /** Flips a bit, counted from the end of the IP header. */
     void flip(int bit) {
         byte[] bytes = changed == null ? packet.bytes().clone() : changed;
         bytes[packet.headerLength() + bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
         changed = bytes;
     }
 
-    /** The delay in nanoseconds. */
+    /** Returns the total delay in nanoseconds. */
     long delay() {
         return delay;
     }
 
-    /** Whether it is dropped. */
+    /** Returns whether the packet is dropped. */
     boolean lost() {
         return lost;
     }
 
-    /** How many additional copies are sent. */
+    /** Returns the number of duplicates to send. */
     int copies() {
         return copies;
     }
 
-    /** Its new bytes, or null when they have not changed. */
+    /** Returns the corrupted bytes, or null if the packet is unmodified. */
     byte @Nullable [] changed() {
         return changed;
     }

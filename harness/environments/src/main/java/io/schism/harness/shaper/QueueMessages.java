@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of the kernel's packet queue, see {@code linux/netfilter/nfnetlink_queue.h}. Lengths and types are in the machine's byte order,
- * everything about packets in network byte order. Stateless.
+ * Encodes and decodes netfilter queue messages; see {@code linux/netfilter/nfnetlink_queue.h}. Lengths and types use
+ * host byte order, and packet attributes use network byte order. Stateless.
  */
 final class QueueMessages {
     private static final int HEADER = 20;
@@ -32,13 +32,13 @@ final class QueueMessages {
 
     private QueueMessages() {}
 
-    /** Binds the sender of this message to the queue. */
+    /** Encodes a request that binds the sender to the queue. */
     static byte[] bind(int queue) {
         return message(
                 CONFIGURE, REQUEST_AND_ACKNOWLEDGE, queue, attribute(1, 4).put(BIND));
     }
 
-    /** Asks for whole packets: we need all bytes to duplicate or corrupt them. */
+    /** Encodes a request for whole packets, which duplication and corruption need. */
     static byte[] copyWhole(int queue) {
         return message(
                 CONFIGURE,
@@ -47,7 +47,7 @@ final class QueueMessages {
                 attribute(2, 5).putInt(LARGEST_PACKET).put(WHOLE_PACKETS));
     }
 
-    /** Sets how many packets may wait. Further ones pass unimpaired and are not lost. */
+    /** Encodes a request that sets the queue length. When the queue is full, packets pass unimpaired. */
     static byte[] room(int queue, int packets) {
         return message(
                 CONFIGURE,
@@ -58,7 +58,7 @@ final class QueueMessages {
                 attribute(5, 4).putInt(FAIL_OPEN));
     }
 
-    /** Lets a packet pass, marked, and with new bytes unless they are null. */
+    /** Encodes a verdict that accepts and marks a packet, replacing its content unless {@code bytes} is null. */
     static byte[] accept(int queue, int packet, int mark, byte @Nullable [] bytes) {
         ByteBuffer verdict = attribute(2, 8).putInt(ACCEPT).putInt(packet);
         ByteBuffer marked = attribute(3, 4).putInt(mark);
@@ -73,12 +73,12 @@ final class QueueMessages {
                         attribute(10, bytes.length).put(bytes));
     }
 
-    /** Drops a packet. */
+    /** Encodes a verdict that drops a packet. */
     static byte[] drop(int queue, int packet) {
         return message(VERDICT, REQUEST, queue, attribute(2, 8).putInt(DROP).putInt(packet));
     }
 
-    /** The packets in a received message; empty when it has none. */
+    /** Decodes the packets in a received message, if any. */
     static List<QueuedPacket> packets(byte[] received, int length) {
         ByteBuffer in = ByteBuffer.wrap(received, 0, length).order(ByteOrder.nativeOrder());
         List<QueuedPacket> packets = new ArrayList<>();
@@ -96,7 +96,7 @@ final class QueueMessages {
         return packets;
     }
 
-    /** The kernel's answer to a configuration: an error number, 0 for success, or -1 when this is no answer. */
+    /** Decodes the acknowledgement of a request: 0 for success, an errno, or -1 if this is not an acknowledgement. */
     static int answer(byte[] received, int length) {
         ByteBuffer in = ByteBuffer.wrap(received, 0, length).order(ByteOrder.nativeOrder());
         return length >= HEADER && in.getShort(4) == ERROR ? -in.getInt(16) : -1;
@@ -123,7 +123,7 @@ final class QueueMessages {
         return new QueuedPacket(number, bytes);
     }
 
-    /** An attribute with its header; its content is to be written in network byte order. */
+    /** Returns an attribute with its header filled in. The caller writes the payload in network byte order. */
     private static ByteBuffer attribute(int type, int length) {
         ByteBuffer attribute =
                 ByteBuffer.allocate(padded(ATTRIBUTE_HEADER + length)).order(ByteOrder.nativeOrder());

@@ -5,30 +5,30 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 
 /**
- * A packet that the kernel holds until we decide about it.
+ * A packet that the kernel holds until it receives a verdict.
  *
- * @param number its number in the queue
- * @param bytes from the IP header on; never changed
+ * @param number the packet's ID in the queue
+ * @param bytes the packet, starting at the IP header; never modified
  */
 record QueuedPacket(int number, byte[] bytes) {
     private static final int SMALLEST_HEADER = 20;
 
-    /** Whether it is an IPv4 packet, whose addresses we can read. */
+    /** Returns whether this is an IPv4 packet with a payload, so that its addresses can be read. */
     boolean readable() {
         return bytes.length > SMALLEST_HEADER && bytes[0] >> 4 == 4 && headerLength() < bytes.length;
     }
 
-    /** Length of the IP header in bytes. */
+    /** Returns the length of the IP header in bytes. */
     int headerLength() {
         return (bytes[0] & 0xf) * 4;
     }
 
-    /** {@code 172.30.0.11}. */
+    /** Returns the source address, such as {@code 172.30.0.11}. */
     String source() {
         return address(12);
     }
 
-    /** {@code 172.30.0.12}. */
+    /** Returns the destination address, such as {@code 172.30.0.12}. */
     String destination() {
         return address(16);
     }
@@ -38,7 +38,7 @@ record QueuedPacket(int number, byte[] bytes) {
             return InetAddress.getByAddress(Arrays.copyOfRange(bytes, place, place + 4))
                     .getHostAddress();
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("four bytes are an address", e);
+            throw new IllegalStateException("unreachable: any four bytes are a valid IPv4 address", e);
         }
     }
 }

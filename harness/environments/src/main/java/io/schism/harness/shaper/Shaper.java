@@ -19,15 +19,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The program: takes packets from a queue of the kernel and impairs them. It reads orders from its standard input and answers each with one line.
+ * A program that impairs the packets of a netfilter queue. It reads commands from stdin and responds to each with one
+ * line.
  *
  * <pre>
- * impose 7 4711 corrupt 0.05 : from 172.30.0.12 to 172.30.0.1     number 7, seed 4711             →  ok
- * count 7                                                        packets hit so far              →  ok 42
+ * impose 7 4711 corrupt 0.05 : from 172.30.0.12 to 172.30.0.1     ID 7, seed 4711                  →  ok
+ * count 7                                                        packets affected so far          →  ok 42
  * lift 7                                                         delayed packets stay delayed    →  ok
  * </pre>
  *
- * It ends with its input and releases waiting packets first. After that packets pass unimpaired: the rules that fill the queue say so.
+ * When stdin closes, it releases all delayed packets and exits. The firewall rules then bypass the queue, so packets
+ * pass unimpaired.
  */
 public final class Shaper {
     private final Map<Integer, ImpairedLinks> impaired = new ConcurrentSkipListMap<>();
@@ -35,9 +37,9 @@ public final class Shaper {
     private Shaper() {}
 
     /**
-     * Runs until the end of its input.
+     * Serves commands until stdin closes.
      *
-     * @param arguments number of the queue, and the mark of packets that pass
+     * @param arguments the queue number, and the firewall mark for accepted packets
      */
     public static void main(String[] arguments) throws IOException {
         PrintStream answers =
@@ -56,8 +58,8 @@ public final class Shaper {
         answers.println("ok");
         try (BufferedReader orders = new BufferedReader(
                 new InputStreamReader(new FileInputStream(FileDescriptor.in), StandardCharsets.US_ASCII))) {
-            for (String order = orders.readLine(); order != null; order = orders.readLine()) {
-                answers.println(shaper.answer(order));
+            for (String command = orders.readLine(); command != null; command = orders.readLine()) {
+                answers.println(shaper.answer(command));
             }
         } finally {
             delayed.releaseAll();
@@ -83,35 +85,35 @@ public final class Shaper {
                 }
             }
         } catch (IOException e) {
-            // Nothing can be done without the queue. The counts stop rising, which shows that the fault has no effect.
+            // Unrecoverable. The packet counts stop rising, which reveals that the fault has no effect.
             throw new IllegalStateException("lost the packet queue", e);
         }
     }
 
-    /** Carries an order out. */
-    private String answer(String order) {
+    /** Executes a command and returns the response. */
+    private String answer(String command) {
         try {
-            String[] words = order.strip().split(" ");
+            String[] words = command.strip().split(" ");
             int number = Integer.parseInt(words[1]);
             switch (words[0]) {
-                case "impose" -> impaired.put(number, impaired(order));
+                case "impose" -> impaired.put(number, impaired(command));
                 case "lift" -> impaired.remove(number);
                 case "count" -> {
                     ImpairedLinks links = impaired.get(number);
                     return "ok " + (links == null ? 0 : links.hits().get());
                 }
                 default -> {
-                    return "no " + order;
+                    return "no " + command;
                 }
             }
             return "ok";
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-            return "no " + order + ": " + e.getMessage();
+            return "no " + command + ": " + e.getMessage();
         }
     }
 
-    private static ImpairedLinks impaired(String order) {
-        String[] halves = order.split(" : ", 2);
+    private static ImpairedLinks impaired(String command) {
+        String[] halves = command.split(" : ", 2);
         String[] head = halves[0].split(" ");
         String[] impairment = Arrays.copyOfRange(head, 3, head.length);
         Set<String> from = new HashSet<>();
@@ -124,11 +126,11 @@ public final class Shaper {
     }
 
     /**
-     * An impairment in force.
+     * An active impairment.
      *
-     * @param from packets from these addresses are impaired
-     * @param to packets to these addresses are impaired
-     * @param hits how many packets it has hit; read by other threads
+     * @param from the source addresses whose packets are impaired
+     * @param to the destination addresses whose packets are impaired
+     * @param hits the number of affected packets; read by other threads
      */
     record ImpairedLinks(Set<String> from, Set<String> to, Impairment impairment, AtomicLong hits) {
         ImpairedLinks(Set<String> from, Set<String> to, Impairment impairment) {
@@ -145,7 +147,7 @@ public final class Shaper {
         }
     }
 
-    /** Releases packets when they are due; those due at the same time in the order in which they came. Safe for several threads. */
+    /** Releases packets when they are due, breaking ties by arrival order. Thread-safe. */
     private static final class DelayedPackets {
         private final PacketQueue queue;
         private final DelayQueue<Release> waiting = new DelayQueue<>();
@@ -168,7 +170,7 @@ public final class Shaper {
             waiting.add(new Release(now + treatment.delay(), order.incrementAndGet(), treatment));
         }
 
-        /** Releases packets when they are due, for ever. */
+        /** Releases due packets until the thread is interrupted. */
         void run() {
             try {
                 while (true) {
@@ -179,7 +181,7 @@ public final class Shaper {
             }
         }
 
-        /** Releases all at once. */
+        /** Releases all delayed packets immediately. */
         void releaseAll() {
             waiting.stream().sorted().forEach(release -> release(release.treatment));
         }

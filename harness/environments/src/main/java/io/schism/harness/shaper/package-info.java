@@ -1,7 +1,7 @@
 /**
- * A program that impairs packets in the network namespace of a node, for kernels without netem: {@link io.schism.harness.shaper.Shaper} takes packets
- * from a queue of the packet filter and gives them back late, twice, out of order or corrupted. Depends on nothing else in the project, so that
- * its image is small.
+ * A program that impairs packets in a node's network namespace, for kernels without netem.
+ * {@link io.schism.harness.shaper.Shaper} takes packets from a netfilter queue and delays, duplicates, reorders or
+ * corrupts them. It depends on no other Schism package, which keeps its image small.
  */
 @NullMarked
 package io.schism.harness.shaper;

@@ -1,5 +1,5 @@
-// Replaces two functions of the vDSO of one process on aarch64 Linux: the same formula and the same layout as x86_64.s.
-// There is no time() in this vDSO; its entry is zero. Caller-saved registers only.
+// Replaces two functions of the vDSO of one process on aarch64 Linux. Formula and layout match x86_64.s.
+// This vDSO has no time(), so that entry is zero. Uses caller-saved registers only.
         .text
 start:
         .word   clock_gettime - start
@@ -10,7 +10,7 @@ start:
 clock_gettime:                          // w0 = clock, x1 = struct timespec *
         mov     w9, w0
         mov     x8, #113
-        svc     #0                      // keeps all but x0
+        svc     #0                      // preserves all registers except x0
         cbnz    x0, 2f
         cmp     w9, #11
         b.hi    2f
@@ -53,7 +53,7 @@ gettimeofday:                           // x0 = struct timeval * or null, x1 = s
         mov     x30, x17
         ret
 
-skew:                                   // x1 = timespec, x11 = record -> x13 seconds, x14 nanoseconds; spoils x9, x10, x12
+skew:                                   // x1 timespec, x11 parameters -> x13 s, x14 ns; clobbers x9, x10, x12
         ldr     w12, billion
         ldp     x13, x14, [x1]
         madd    x13, x13, x12, x14      // nanoseconds

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Makes the .hex files, which is what Schism loads, from the .s files. Needs binutils for both processors.
-# A test assembles again and compares byte for byte where the assemblers are there.
+# Assembles the .s files into the .hex files that Schism loads. Requires binutils for both architectures.
+# StubBytesTest reassembles them and compares the bytes if the assemblers are installed.
 set -eu
 cd "$(dirname "$0")"
 make() { # make NAME TOOL-PREFIX

@@ -1,9 +1,9 @@
-# Replaces three functions of the vDSO of one process on x86-64 Linux. Position independent, no stack but
-# the red zone, caller-saved registers only. The parameters come last; Java overwrites them.
+# Replaces three functions of the vDSO of one process on x86-64 Linux. Position independent, uses only
+# the red zone and caller-saved registers. The parameters come last; Java overwrites them.
 #
 #   t' = t + offset + ((t - anchor) * drift >> 32)      nanoseconds; drift is a signed 32.32 fixed-point number
 #
-# Table of entries, three 32-bit offsets from the start, so that Java need not know the layout of the code.
+# The header lists the 32-bit offsets of the functions and parameters, so Java need not know the layout of the code.
         .intel_syntax noprefix
         .text
 start:
@@ -14,7 +14,7 @@ start:
 
 clock_gettime:                          # edi = clock, rsi = struct timespec *
         mov     eax, 228
-        syscall                         # keeps rdi and rsi, spoils rcx and r11
+        syscall                         # preserves rdi and rsi, clobbers rcx and r11
         test    rax, rax
         jnz     2f
         cmp     edi, 11
@@ -63,7 +63,7 @@ time:                                   # rdi = time_t * or null
         mov     [r9], rax
 1:      ret
 
-wall_time:                              # -> rax seconds, rdx nanoseconds; spoils rcx, rsi, rdi, r8, r11
+wall_time:                              # -> rax seconds, rdx nanoseconds; clobbers rcx, rsi, rdi, r8, r11
         lea     rsi, [rsp - 64]         # inside the red zone, which signal handlers leave alone
         xor     edi, edi
         mov     eax, 228
@@ -73,7 +73,7 @@ wall_time:                              # -> rax seconds, rdx nanoseconds; spoil
         imul    rax, rax, 1000000000
         add     rax, [rsi + 8]
 
-skew:                                   # rax nanoseconds, r8 record -> rax seconds, rdx nanoseconds; spoils rcx, r11
+skew:                                   # rax ns, r8 parameters -> rax s, rdx ns; clobbers rcx, r11
         mov     r11, rax
         sub     rax, [r8 + 8]
         imul    qword ptr [r8 + 16]

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 
-/** Main class of a child JVM: answers every line with its wall clock in milliseconds and its monotonic clock in nanoseconds. */
+/** A child JVM that responds to each input line with its wall clock (ms) and its monotonic clock (ns). */
 final class ClockOfAnotherProcess {
     private ClockOfAnotherProcess() {}
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The bytes that are loaded are those that the sources beside them assemble to, and each jump is the processor's own. */
+/** Checks that the .hex files match their assembly sources, and that jumps are encoded for each architecture. */
 @Timeout(60)
 class StubBytesTest {
     @ParameterizedTest

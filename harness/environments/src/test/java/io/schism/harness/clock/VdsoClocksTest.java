@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A real JVM gets a clock of its own and the true time back, while this one's clock does not move. */
+/** Skews and resets the clocks of a real child JVM, and checks that the test's own clock is unaffected. */
 @Timeout(60)
 class VdsoClocksTest {
     private static final Node NODE = new Node("n1");
@@ -38,7 +38,7 @@ class VdsoClocksTest {
     @BeforeEach
     void startAnotherProcess() throws IOException {
         Optional<String> refusal = VdsoProbe.refusal();
-        assumeTrue(refusal.isEmpty(), () -> "needs a vDSO that can be rewritten: " + refusal.orElseThrow());
+        assumeTrue(refusal.isEmpty(), () -> "needs a vDSO that can be patched: " + refusal.orElseThrow());
         child = new Clock();
         clocks = new VdsoClocks(
                 node -> child.isAlive() ? Optional.of(new LocalProcess(child.pid())) : Optional.empty(),
@@ -76,7 +76,7 @@ class VdsoClocksTest {
         long wallBefore = child.wallMillis();
         long monotonicBefore = child.monotonicNanos();
         long trueBefore = System.nanoTime();
-        // A thousand times as fast: what the test itself takes is enough to tell the two clocks apart.
+        // At 1000x speed, the test's own run time is enough to distinguish the skewed clock from the true one.
         clocks.skew(NODE, new Skew(Duration.ZERO, 999), new Skew(Duration.ZERO, 999));
         while (System.nanoTime() - trueBefore < Duration.ofMillis(200).toNanos()) {
             child.wallMillis();
@@ -102,7 +102,7 @@ class VdsoClocksTest {
         assertThat(child.aheadOfUs()).isCloseTo(Duration.ofMinutes(-30), SLACK);
     }
 
-    /** Go's runtime sends its threads signals all the time. One that came back to a stub that was gone took its etcd down. */
+    /** The Go runtime signals its threads constantly. A thread that returned into a removed stub once crashed etcd. */
     @Test
     void aThreadThatASignalInterruptedInTheStubSurvivesTheHealing() throws Exception {
         Needs.program("perl", "perl");
@@ -154,7 +154,7 @@ class VdsoClocksTest {
         stuck.set(true);
         assertThatThrownBy(() -> stumbling.reset(NODE))
                 .isInstanceOf(FaultException.class)
-                .hasMessageContaining("could not give the true time back to n1");
+                .hasMessageContaining("could not reset the clock of n1");
         stuck.set(false);
 
         stumbling.reset(NODE);
@@ -180,7 +180,7 @@ class VdsoClocksTest {
         assertThat(child.aheadOfUs()).isCloseTo(Duration.ofHours(1), SLACK);
     }
 
-    /** A process that cannot be stopped for a time, as one that waits for a disk. */
+    /** A process that temporarily cannot be stopped, like one that is blocked on disk I/O. */
     private record Stuck(TargetProcess process, AtomicBoolean stuck) implements TargetProcess {
         @Override
         public AddressRange vdso() throws IOException {
@@ -200,13 +200,13 @@ class VdsoClocksTest {
         @Override
         public Stopped stop() throws IOException {
             if (stuck.get()) {
-                throw new IOException("it waits for a disk");
+                throw new IOException("blocked on disk I/O");
             }
             return process.stop();
         }
     }
 
-    /** The other end of {@link ClockOfAnotherProcess}. */
+    /** Starts and queries a {@link ClockOfAnotherProcess}. */
     private static final class Clock implements AutoCloseable {
         private final Process process;
         private final BufferedReader answers;
@@ -234,7 +234,7 @@ class VdsoClocksTest {
             try (Stream<Path> tasks = Files.list(Path.of("/proc", Long.toString(pid()), "task"))) {
                 for (Path task : (Iterable<Path>) tasks::iterator) {
                     if (!Files.readString(task.resolve("stat")).contains(") T ")) {
-                        return false; // a signal stops one thread after the other
+                        return false; // a signal stops the threads one at a time
                     }
                 }
                 return true;

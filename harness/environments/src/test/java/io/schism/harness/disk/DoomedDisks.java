@@ -4,7 +4,7 @@ import io.schism.nemesis.target.Node;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A harness of its own JVM, to be killed: mounts two disks, says so, waits for ever. */
+/** A harness in its own JVM, for tests to kill. Mounts two disks, reports the result and blocks forever. */
 final class DoomedDisks {
     private DoomedDisks() {}
 

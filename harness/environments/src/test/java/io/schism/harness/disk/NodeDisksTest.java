@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Disks that the kernel has really mounted. */
+/** Tests disks that are really mounted through FUSE. */
 @Timeout(300)
 final class NodeDisksTest {
     private static final Node N1 = new Node("n1");
@@ -77,7 +77,10 @@ final class NodeDisksTest {
         }
     }
 
-    /** Like a kernel, the disk writes everything back by itself every five seconds: a loss just after that takes nothing. */
+    /**
+     * Retries, because the disk writes dirty data back every five seconds and a power failure just after that loses
+     * nothing.
+     */
     private static void losesWhatWasNotSynced(NodeDisks disks, Path file) throws IOException {
         long lost;
         do {
@@ -146,7 +149,7 @@ final class NodeDisksTest {
     private void needsRootAndAnother() throws IOException {
         Needs.fuse();
         Needs.program("setpriv", "util-linux");
-        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "needs to be root");
+        assumeTrue(Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0), "requires root");
         Files.setPosixFilePermissions(run, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
@@ -183,7 +186,7 @@ final class NodeDisksTest {
         harness.destroyForcibly().waitFor();
 
         Await.until(
-                "nothing is left",
+                "no mount or disk server remains",
                 () -> FuseMounts.all().stream().noneMatch(mount -> mount.startsWith(run))
                         && servers.stream().noneMatch(ProcessHandle::isAlive));
     }
@@ -205,7 +208,7 @@ final class NodeDisksTest {
         assertThat(after).hasSize(100_000).isNotEqualTo(written);
         assertThat(Arrays.mismatch(after, written)).isLessThan(1_000);
         Damage.Done cut = disks.damage(N1, new Damage(Part.WAL, Harm.TRUNCATE, 3), 42);
-        assertThat(cut.sentence()).contains("cut off of wal/1.wal");
+        assertThat(cut.sentence()).isEqualTo("truncated the last " + cut.changed() + " of the 1000 bytes of wal/1.wal");
         assertThat(cut.changed()).isEqualTo(1_000 - Files.size(log));
         assertThat(Files.size(log)).isBetween(500L, 1_000L);
         assertThatThrownBy(() -> disks.damage(N1, new Damage(Part.SNAPSHOT, Harm.FLIP, 3), 42))
@@ -221,10 +224,10 @@ final class NodeDisksTest {
 
     @Test
     void saysWhyThereIsNone() {
-        NodeDisks disks = NodeDisks.refused("the engine is far away");
+        NodeDisks disks = NodeDisks.refused("the Docker daemon is remote");
 
-        assertThat(disks.refusal(new DiskImpairment.Full())).contains("the engine is far away");
-        assertThat(disks.lossRefusal()).contains("the engine is far away");
+        assertThat(disks.refusal(new DiskImpairment.Full())).contains("the Docker daemon is remote");
+        assertThat(disks.lossRefusal()).contains("the Docker daemon is remote");
         assertThat(disks.data(N1)).isEmpty();
     }
 }

@@ -106,7 +106,7 @@ final class VolumeTest {
         assertThat(root.resolve("b")).isEmptyFile();
     }
 
-    /** The kernel removes some files only a little after the node that had them open was killed. */
+    /** The kernel deletes some files shortly after the node that had them open was killed. */
     @Test
     void losesPowerWhileFilesComeAndGo() throws Exception {
         AtomicBoolean over = new AtomicBoolean();
@@ -131,7 +131,7 @@ final class VolumeTest {
         changes.get(60, TimeUnit.SECONDS);
     }
 
-    /** Against the plainest model there is: what the file holds, and what it held at the last sync. */
+    /** Compares the volume with a trivial model: the current content of the file, and its content at the last sync. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void behavesLikeAModelOfTwoCopiesOfTheFile(long seed) throws IOException {
@@ -267,7 +267,7 @@ final class VolumeTest {
         long slow = volume.impair(new DiskImpairment.SlowSync(Duration.ofMillis(5)));
         long throttled = volume.impair(new DiskImpairment.Throttled(200));
 
-        // On a busy machine, a write can come so late that it has not to wait.
+        // On a busy machine, a write may arrive late enough not to be throttled.
         for (int i = 0; volume.affected(throttled) == 0; i++) {
             write(file, "x", i);
         }
@@ -277,7 +277,7 @@ final class VolumeTest {
     }
 
     private void awaitAffected(long impairment, long count) {
-        Await.until("the impairment has hit " + count, () -> volume.affected(impairment) >= count);
+        Await.until("affected operations reach " + count, () -> volume.affected(impairment) >= count);
     }
 
     private int write(long file, String text, long offset) throws IOException {

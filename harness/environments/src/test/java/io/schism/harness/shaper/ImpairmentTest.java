@@ -33,7 +33,9 @@ class ImpairmentTest {
         assertThat(spread(0.95)).isLessThan(spread(0) / 4);
     }
 
-    /** The mean difference between one delay and the next, packets being far enough from each other not to wait for each other. */
+    /**
+     * Sums the differences between consecutive delays, with packets spaced too far apart to queue behind each other.
+     */
     private static double spread(double correlation) {
         Impairment delay = Impairment.delay(50 * MS, 10 * MS, correlation, new SplittableRandom(7));
         double sum = 0;
@@ -50,7 +52,7 @@ class ImpairmentTest {
     @Test
     void aSlowLineTakesTimeForEveryByteAndQueuesPackets() {
         int bytes = treatment().packet().bytes().length;
-        Impairment line = Impairment.rate(1_000L * bytes); // a packet a millisecond
+        Impairment line = Impairment.rate(1_000L * bytes); // one packet per millisecond
         for (int i = 1; i <= 10; i++) {
             PacketTreatment treatment = treatment();
             assertThat(line.on("a", 0, treatment)).isTrue();
@@ -58,16 +60,16 @@ class ImpairmentTest {
         }
         PacketTreatment other = treatment();
         line.on("b", 0, other);
-        assertThat(other.delay()).as("another link has a line of its own").isEqualTo(MS);
+        assertThat(other.delay()).as("each link has its own queue").isEqualTo(MS);
         for (int i = 11; i <= 501; i++) {
             line.on("a", 0, treatment());
         }
         PacketTreatment tooMany = treatment();
         assertThat(line.on("a", 0, tooMany)).isTrue();
-        assertThat(tooMany.lost()).as("no room is left").isTrue();
+        assertThat(tooMany.lost()).as("the queue is full").isTrue();
         PacketTreatment later = treatment();
         line.on("a", 1_000 * MS, later);
-        assertThat(later.delay()).as("nobody is before it any more").isEqualTo(MS);
+        assertThat(later.delay()).as("the queue has drained").isEqualTo(MS);
     }
 
     @Test
@@ -153,15 +155,14 @@ class ImpairmentTest {
 
     @Test
     void refusesAnUnknownImpairment() {
-        assertThatThrownBy(() -> Impairment.parse(new String[] {"season"}, 1))
-                .hasMessage("impairment (season) is not known");
+        assertThatThrownBy(() -> Impairment.parse(new String[] {"season"}, 1)).hasMessage("unknown impairment: season");
     }
 
     private static PacketTreatment treatment() {
         return new PacketTreatment(packet(1, 2));
     }
 
-    /** From 10.0.0.from to 10.0.0.to. */
+    /** Returns a packet from {@code 10.0.0.<from>} to {@code 10.0.0.<to>}. */
     private static QueuedPacket packet(int from, int to) {
         byte[] bytes = new byte[60];
         bytes[0] = 0x45;

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Bytes written down from the kernel's headers, on a machine with the little end first. */
+/** Compares messages with bytes derived by hand from the kernel headers, for a little-endian machine. */
 class QueueMessagesTest {
     @BeforeEach
     void theBytesBelowAreOfThisOrder() {

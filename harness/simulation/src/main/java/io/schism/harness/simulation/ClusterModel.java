@@ -4,17 +4,21 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * What is simulated: made by {@link #etcd}, {@link #ratis} or {@link #paper}, then refined by the {@code with…} methods, which return a changed
- * copy. All begin with a network of 0.25 ms one way, disk writes of 1.5 ms on average, perfect clocks and, but for Ratis, equal logs.
+ * The parameters of a simulated cluster. Create one with {@link #etcd}, {@link #ratis} or {@link #paper}, and adjust it
+ * with the {@code with…} methods, which return a modified copy. The defaults are a one-way latency of 0.25 ms, a mean
+ * disk write time of 1.5 ms, no clock drift and, except for Ratis, identical logs.
  */
 public final class ClusterModel {
-    /** Sets of nodes are bits of an int. */
+    /** The limit that lets a set of nodes fit into the bits of an int. */
     private static final int MOST_NODES = 31;
 
-    /** Time between two writes of busy clients. */
+    /** The interval between client writes under load, in nanoseconds. */
     private static final long CLIENT_WRITES = Duration.ofMillis(5).toNanos();
 
-    /** Of 126 elections of Ratis 3.3.0, 32 began at the node with the shorter log, as their logs say. As many must have begun at the other one. */
+    /**
+     * Estimated from the logs of 126 Ratis 3.3.0 elections: 32 started at the node with the shorter log, and by
+     * symmetry as many must have started at the node with the longer one.
+     */
     private static final double RATIS_DIFFERENT_LOGS = 0.5;
 
     final Protocol protocol;
@@ -39,7 +43,7 @@ public final class ClusterModel {
             throw new IllegalArgumentException("the heartbeat (" + heartbeat.toMillis() + " ms) must be positive");
         }
         if (shortest.compareTo(heartbeat) <= 0 || longest.compareTo(shortest) < 0) {
-            throw new IllegalArgumentException("the election time-out (" + shortest.toMillis() + " to "
+            throw new IllegalArgumentException("the election timeout (" + shortest.toMillis() + " to "
                     + longest.toMillis() + " ms) must be longer than a heartbeat (" + heartbeat.toMillis() + " ms)");
         }
         this.protocol = protocol;
@@ -66,25 +70,32 @@ public final class ClusterModel {
     }
 
     /**
-     * Raft as in its paper: a follower waits between {@code shortest} and {@code longest}, and a leader sends heartbeats after half of the
-     * shortest time. No pre-vote, no check of the quorum, no clients.
+     * Returns a model of Raft as described in its paper. The election timeout is between {@code shortest} and
+     * {@code longest}, and the heartbeat interval is half of {@code shortest}. Pre-vote, CheckQuorum and client load
+     * are off.
      */
     public static ClusterModel paper(int nodes, Duration shortest, Duration longest) {
         return new ClusterModel(Protocol.RAFT, nodes, shortest.dividedBy(2), shortest, longest);
     }
 
-    /** etcd with its flags {@code --heartbeat-interval} and {@code --election-timeout}, with pre-vote, and with clients that write. */
+    /**
+     * Returns a model of etcd with the given {@code --heartbeat-interval} and {@code --election-timeout}, with pre-vote
+     * and client load.
+     */
     public static ClusterModel etcd(int nodes, Duration heartbeat, Duration electionTimeout) {
         if (electionTimeout.compareTo(heartbeat.multipliedBy(5)) < 0) {
             throw new IllegalArgumentException(
-                    "the election time-out (" + electionTimeout.toMillis() + " ms) must be at least five heartbeats ("
+                    "the election timeout (" + electionTimeout.toMillis() + " ms) must be at least five heartbeats ("
                             + heartbeat.toMillis() + " ms each); etcd requires this");
         }
         Duration longest = electionTimeout.multipliedBy(2).minus(heartbeat);
         return new ClusterModel(Protocol.ETCD, nodes, heartbeat, electionTimeout, longest).asReleased();
     }
 
-    /** Apache Ratis, where a follower waits between two heartbeats and {@code electionTimeout}; with pre-vote, and with clients that write. */
+    /**
+     * Returns a model of Apache Ratis with pre-vote and client load. Followers time out after between two heartbeat
+     * intervals and {@code electionTimeout}.
+     */
     public static ClusterModel ratis(int nodes, Duration heartbeat, Duration electionTimeout) {
         return new ClusterModel(Protocol.RATIS, nodes, heartbeat, heartbeat.multipliedBy(2), electionTimeout)
                 .asReleased()
@@ -95,25 +106,28 @@ public final class ClusterModel {
         return withPreVote(true).withCheckQuorum(true).withClients(true);
     }
 
-    /** Whether a node asks around before it starts an election, so that it disturbs nobody when it cannot win. */
+    /** Sets whether nodes use pre-vote, which keeps a node that cannot win from disrupting the cluster. */
     public ClusterModel withPreVote(boolean asked) {
         return changed(copy -> copy.preVote = asked);
     }
 
     /**
-     * Whether a leader steps down when it does not hear from a majority, and followers that hear their leader ignore candidates. Always so in
-     * etcd and Ratis.
+     * Sets whether CheckQuorum is on: a leader steps down if it does not hear from a majority, and followers with a
+     * live leader ignore candidates. It is always on in etcd and Ratis.
      */
     public ClusterModel withCheckQuorum(boolean checked) {
         return changed(copy -> copy.checkQuorum = checked);
     }
 
-    /** Whether clients write all the time. Otherwise followers hear nothing but heartbeats. */
+    /** Sets whether clients write continuously. Without clients, followers receive only heartbeats. */
     public ClusterModel withClients(boolean writing) {
         return changed(copy -> copy.busy = writing);
     }
 
-    /** The share of lost leaders whose last entry has reached only a bare majority, so that the other nodes cannot win. */
+    /**
+     * Sets the fraction of leader failures in which the last entry has reached only a bare majority, so that the
+     * remaining nodes cannot win the election.
+     */
     public ClusterModel withDifferentLogs(double share) {
         if (share != 1) {
             checkShare("different logs", share);
@@ -121,44 +135,44 @@ public final class ClusterModel {
         return changed(copy -> copy.differentLogs = share);
     }
 
-    /** How long messages take. */
+    /** Sets the network latencies. */
     public ClusterModel withNetwork(Network other) {
         return changed(copy -> copy.network = other);
     }
 
-    /** The share of messages that get lost at first. TCP sends them again after 200 ms, and what follows waits for them. */
+    /** Sets the packet loss rate. TCP retransmits a lost message after 200 ms, and later messages wait for it. */
     public ClusterModel withLoss(double share) {
         checkShare("loss", share);
         return changed(copy -> copy.loss = share);
     }
 
-    /** A write that must be on the disk before a node votes, stands for election or confirms an entry. */
+    /** Sets the duration of the fsync that a node needs before it votes, campaigns or acknowledges an entry. */
     public ClusterModel withDisk(Delay write) {
         return changed(copy -> copy.disk = write);
     }
 
-    /** How much too fast or too slow a clock may run: with 0.01, each node's clock is up to one percent off. */
+    /** Sets the maximum clock drift. With 0.01, each node's clock runs up to 1% fast or slow. */
     public ClusterModel withDrift(double share) {
         checkShare("drift", share);
         return changed(copy -> copy.drift = share);
     }
 
-    /** How many nodes vote. */
+    /** Returns the number of voting nodes. */
     public int nodes() {
         return nodes;
     }
 
-    /** The election time-out as the system's users set it: the longest wait in Ratis, the shortest elsewhere. */
+    /** Returns the election timeout as users configure it: the upper bound for Ratis, otherwise the lower bound. */
     public Duration electionTimeout() {
         return Duration.ofNanos(protocol == Protocol.RATIS ? longest : shortest);
     }
 
-    /** How often the followers hear from their leader. */
+    /** Returns the interval between the leader's messages to a follower, in nanoseconds. */
     long timeBetweenMessages() {
         return busy ? Math.min(CLIENT_WRITES, heartbeat) : heartbeat;
     }
 
-    /** How many nodes must agree. */
+    /** Returns the quorum size. */
     int majority() {
         return nodes / 2 + 1;
     }

@@ -5,18 +5,18 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.SplittableRandom;
 
-/** How long something takes: the way of a message, a write to the disk. */
+/** A distribution of durations, such as network latency or disk write time. */
 @FunctionalInterface
 public interface Delay {
-    /** After this time a lost packet is sent again, in nanoseconds. */
+    /** The initial retransmission timeout, in nanoseconds. */
     long RESEND = 200_000_000;
 
-    /** Draws one, in nanoseconds. */
+    /** Samples a duration, in nanoseconds. */
     long draw(SplittableRandom random);
 
     /**
-     * The same on a way that loses this share of packets at first. Linux sends a small lost packet again after 200 ms, then after twice as long,
-     * and so on.
+     * Returns this delay with retransmissions for the given packet loss rate. Linux retransmits a small lost packet
+     * after 200 ms and doubles the timeout on each further loss.
      */
     default Delay withLoss(double share) {
         return share == 0
@@ -30,36 +30,37 @@ public interface Delay {
                 };
     }
 
-    /** Always the same. */
+    /** Returns a constant delay. */
     static Delay of(Duration time) {
         long nanos = notNegative(time);
         return random -> nanos;
     }
 
-    /** Every value between the two is equally likely. */
+    /** Returns a uniform distribution between the two bounds, inclusive. */
     static Delay between(Duration least, Duration most) {
         long from = notNegative(least);
         long range = notNegative(most) - from;
         if (range < 0) {
-            throw new IllegalArgumentException("least (" + least + ") must not be above most (" + most + ")");
+            throw new IllegalArgumentException(
+                    "the minimum delay (" + least + ") must not exceed the maximum (" + most + ")");
         }
         return random -> from + random.nextLong(range + 1);
     }
 
-    /** At least {@code least}, and on average {@code mean} more: mostly a little, seldom a lot (exponential). */
+    /** Returns {@code least} plus an exponentially distributed time with the given mean. */
     static Delay atLeast(Duration least, Duration mean) {
         long from = notNegative(least);
         double more = notNegative(mean);
         return random -> from - (long) (more * StrictMath.log(1 - random.nextDouble()));
     }
 
-    /** One of these, each equally likely: what was measured. */
+    /** Returns a distribution that picks uniformly from measured samples. */
     static Delay measured(Collection<Duration> samples) {
         long[] nanos = samples.stream().mapToLong(Delay::notNegative).toArray();
         if (nanos.length == 0) {
             throw new IllegalArgumentException("no samples: measure at least one");
         }
-        Arrays.sort(nanos); // so that the same samples in another order give the same run
+        Arrays.sort(nanos); // makes the result independent of the order of the samples
         return random -> nanos[random.nextInt(nanos.length)];
     }
 

@@ -1,8 +1,9 @@
 package io.schism.harness.simulation;
 
 /**
- * A member of etcd 3.4 or 3.5. It counts whole ticks of one heartbeat, and no tick comes while it writes to its disk. Any higher term makes it
- * wait anew, even when it refuses the vote. As long as it has heard its leader within the election time-out, it does not answer candidates.
+ * A member of etcd 3.4 or 3.5. It measures time in ticks of one heartbeat interval, and misses ticks while it writes to
+ * disk. Any higher term resets its election timer, even if it rejects the vote. It ignores candidates while it has
+ * heard from its leader within the election timeout.
  */
 final class EtcdNode extends SimulatedNode {
     private final int timeout;
@@ -27,7 +28,7 @@ final class EtcdNode extends SimulatedNode {
 
     private void tick() {
         do {
-            nextTick += tick; // ticks that a pause or a slow disk has swallowed are lost
+            nextTick += tick; // ticks missed during a pause or a slow disk write are lost
         } while (nextTick <= simulation.now());
         simulation.at(nextTick, this, true, this::tick);
         elapsed++;
@@ -92,13 +93,13 @@ final class EtcdNode extends SimulatedNode {
         follow(term, NOBODY);
     }
 
-    /** Checked by ticks, not by heartbeats. */
+    /** Always true, because etcd checks the quorum on ticks instead of on heartbeats. */
     @Override
     boolean hasQuorum() {
         return true;
     }
 
-    /** Only ticks and answers do. */
+    /** Always false: in etcd, only ticks and responses wait for the disk. */
     @Override
     boolean waitsForDisk() {
         return false;

@@ -3,11 +3,14 @@ package io.schism.harness.simulation;
 import java.time.Duration;
 import java.util.SplittableRandom;
 
-/** What a pause of the leader does, such as a long garbage collection: is it ridden out, or does it cost an election? */
+/** Simulates whether a leader pause, such as a long garbage collection, triggers an election. */
 public final class LeaderPauses {
     private LeaderPauses() {}
 
-    /** The share of pauses of this length after which another node led. Equal seeds give equal results. */
+    /**
+     * Returns the fraction of trials in which a pause of the given length led to a new leader. Deterministic for a
+     * given seed.
+     */
     public static double elections(ClusterModel model, Duration pause, int trials, long seed) {
         if (trials < 1) {
             throw new IllegalArgumentException("trials (" + trials + ") must be at least 1");
@@ -20,7 +23,7 @@ public final class LeaderPauses {
         return (double) elections / trials;
     }
 
-    /** The longest pause, to a hundredth of the election time-out, at which none of so many trials had an election. */
+    /** Returns the longest pause that caused no election in any trial, to within 1% of the election timeout. */
     public static Duration riddenOut(ClusterModel model, int trials, long seed) {
         long step = Math.max(1, model.electionTimeout().toNanos() / 100);
         long harmless = 0;
@@ -45,7 +48,7 @@ public final class LeaderPauses {
         simulation.pause(0);
         simulation.run(pause, () -> elected[0]);
         simulation.resume(0);
-        // A candidate whose votes were still on their way can win after the pause.
+        // A candidate whose votes are still in flight can win after the pause has ended.
         return simulation.run(Duration.ofNanos(2 * model.longest), () -> elected[0]);
     }
 }

@@ -1,13 +1,13 @@
 package io.schism.harness.simulation;
 
 /**
- * What one node tells another.
+ * A Raft message between two nodes.
  *
- * @param term the sender's term; of a pre-vote, the term it would stand in
- * @param granted of an answer: whether it is a yes
- * @param lastTerm term of the last entry in the log: of a request for votes the candidate's, of entries the leader's, of a confirmation
- *     what the follower has on its disk
- * @param lastIndex index of that entry
+ * @param term the sender's term; for a pre-vote, the term in which it would campaign
+ * @param granted for a response, whether the request was granted
+ * @param lastTerm the term of the last log entry: the candidate's in a vote request, the leader's in an append, and the
+ *     follower's last durable entry in an acknowledgement
+ * @param lastIndex the index of that entry
  */
 record Message(Kind kind, int from, int to, long term, boolean granted, long lastTerm, long lastIndex) {
     enum Kind {
@@ -15,7 +15,7 @@ record Message(Kind kind, int from, int to, long term, boolean granted, long las
         PRE_VOTE_ANSWER,
         VOTE,
         VOTE_ANSWER,
-        /** From a leader: a heartbeat, with entries if the follower lacks some. */
+        /** AppendEntries: a heartbeat from the leader, with any entries that the follower lacks. */
         APPEND,
         CONFIRM
     }

@@ -3,22 +3,22 @@ package io.schism.harness.simulation;
 import java.time.Duration;
 import java.util.List;
 
-/** How long messages take from one node to another, one way. */
+/** The one-way latencies between nodes. */
 @FunctionalInterface
 public interface Network {
-    /** The link between two nodes, which are numbered from 0. */
+    /** Returns the latency from one node to another. Nodes are numbered from 0. */
     Delay link(int from, int to);
 
-    /** The same for all links. */
+    /** Returns a network in which all links have the same latency. */
     static Network alike(Delay delay) {
         return (from, to) -> delay;
     }
 
     /**
-     * Nodes in several places.
+     * Returns a network whose nodes are spread over several regions.
      *
-     * @param places the place of each node, numbered from 0
-     * @param oneWay {@code oneWay.get(a).get(b)} is the delay from place a to place b
+     * @param places the region of each node, numbered from 0
+     * @param oneWay {@code oneWay.get(a).get(b)} is the latency from region a to region b
      */
     static Network between(List<Integer> places, List<List<Duration>> oneWay) {
         List<List<Delay>> delays =

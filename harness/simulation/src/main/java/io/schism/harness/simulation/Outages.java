@@ -4,16 +4,17 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * What happens when a leader is lost for good, in many trials. All times count from the loss. A cluster that has not recovered after a hundred
- * election time-outs is given up and counts with that time.
+ * Failover statistics over many trials in which the leader fails permanently. Times are measured from the failure
+ * unless noted. A trial that has not recovered after 100 election timeouts is abandoned and counts with that time.
  *
- * @param detected until the first node noticed
- * @param elected until a new leader was elected
- * @param followed until all others had heard from it: the time without a leader that the Raft paper reports
- * @param served until a client's write succeeded again
- * @param recovery from the first notice until a client's write succeeded again: the part that time-outs do not set
- * @param severalRounds share of trials that needed more than one candidate
- * @param givenUp share of trials in which the cluster did not recover
+ * @param detected the time until the first node detected the failure
+ * @param elected the time until a new leader was elected
+ * @param followed the time until all other nodes had heard from the new leader, which the Raft paper reports as time
+ *     without a leader
+ * @param served the time until a client write succeeded again
+ * @param recovery the time from detection until a client write succeeded again, which excludes the initial timeout
+ * @param severalRounds the fraction of trials that needed more than one candidacy
+ * @param givenUp the fraction of trials in which the cluster did not recover
  */
 public record Outages(
         Times detected,
@@ -25,22 +26,25 @@ public record Outages(
         double givenUp) {
     private static final int PATIENCE = 100;
 
-    /** How a leader is lost. A candidate need not wait for the vote of a dead node, but for that of a silent one. */
+    /**
+     * The way in which the leader fails. A candidate need not wait for a dead node's vote, but must wait for an
+     * unresponsive node's.
+     */
     public enum Way {
-        /** Its process is killed. */
+        /** The leader's process is killed. */
         KILL,
-        /** No message passes between it and anybody else. */
+        /** The leader is partitioned from all other nodes. */
         PARTITION,
-        /** Its process stands still. */
+        /** The leader's process is paused. */
         PAUSE
     }
 
-    /** Kills this many leaders, each in a cluster of its own. Equal seeds give equal results. */
+    /** Kills the leader of a new cluster in each trial. Deterministic for a given seed. */
     public static Outages simulate(ClusterModel model, int trials, long seed) {
         return simulate(model, Way.KILL, trials, seed);
     }
 
-    /** Loses this many leaders, each in a cluster of its own. Equal seeds give equal results. */
+    /** Fails the leader of a new cluster in each trial, in the given way. Deterministic for a given seed. */
     public static Outages simulate(ClusterModel model, Way way, int trials, long seed) {
         if (trials < 1) {
             throw new IllegalArgumentException("trials (" + trials + ") must be at least 1");
@@ -129,7 +133,7 @@ public record Outages(
                 case FOLLOWS -> followed = followed < 0 && simulation.allFollow(step.other(), lost) ? time : followed;
                 case SERVES -> served = served < 0 ? time : served;
                 default -> {
-                    // Of no interest here.
+                    // Other steps do not affect the statistics.
                 }
             }
         }

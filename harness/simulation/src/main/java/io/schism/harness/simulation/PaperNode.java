@@ -1,14 +1,16 @@
 package io.schism.harness.simulation;
 
 /**
- * Raft as in its paper (Ongaro and Ousterhout, 2014, figure 2). Pre-vote and the check of the quorum are those of Ongaro's dissertation (sections
- * 9.6, 6.2 and 4.2.3).
+ * A node that follows the Raft paper (Ongaro and Ousterhout, 2014, figure 2). Pre-vote and CheckQuorum follow Ongaro's
+ * dissertation (sections 9.6, 6.2 and 4.2.3).
  */
 class PaperNode extends SimulatedNode {
-    /** When patience ends, and when the next look at the clock is planned. */
+    /** The time at which the election timeout expires. */
     private long deadline;
 
+    /** The time of the next scheduled deadline check. */
     private long look = Long.MAX_VALUE;
+
     private long heard;
 
     PaperNode(Simulation simulation, int id) {
@@ -34,7 +36,7 @@ class PaperNode extends SimulatedNode {
         look = deadline;
         simulation.at(deadline, this, true, () -> {
             if (simulation.now() < look) {
-                return; // a later look is planned
+                return; // a later check is scheduled
             }
             look = Long.MAX_VALUE;
             if (simulation.now() < deadline) {
@@ -76,7 +78,9 @@ class PaperNode extends SimulatedNode {
         answer(request, granted);
     }
 
-    /** Patience goes on: only a vote given or a leader's message renews it. */
+    /**
+     * Adopts a higher term without resetting the election timer. Only a granted vote or a leader's message resets it.
+     */
     private void learnTerm(long newTerm) {
         if (role == Role.LEADER) {
             follow(newTerm, NOBODY);
@@ -95,7 +99,7 @@ class PaperNode extends SimulatedNode {
 
     @Override
     void lost() {
-        // The candidate waits until its time is over.
+        // The candidate waits for its election timeout.
     }
 
     @Override

@@ -1,12 +1,14 @@
 package io.schism.harness.simulation;
 
-/** Whose elections are simulated. All are Raft; they differ in when a node loses patience and in whom it listens to. */
+/**
+ * The Raft implementation to simulate. They differ in when a node times out and in which vote requests it considers.
+ */
 public enum Protocol {
-    /** As in the paper and in Ongaro's dissertation. */
-    RAFT("raft as in its paper"),
-    /** As in etcd 3.4 and 3.5: whole ticks, and no vote while a leader was heard of lately. */
+    /** Raft as described in the paper and in Ongaro's dissertation. */
+    RAFT("textbook Raft"),
+    /** etcd 3.4 and 3.5: time advances in ticks, and a node does not vote if it recently heard from a leader. */
     ETCD("etcd"),
-    /** As in Apache Ratis 3: a follower looks at the clock only when its sleep is over. */
+    /** Apache Ratis 3: a follower checks for a timeout only when its sleep ends. */
     RATIS("Apache Ratis");
 
     private final String words;
@@ -15,7 +17,7 @@ public enum Protocol {
         this.words = words;
     }
 
-    /** Its name in a sentence. */
+    /** Returns the name for use in messages. */
     public String words() {
         return words;
     }

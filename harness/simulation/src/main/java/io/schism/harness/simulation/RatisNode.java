@@ -1,11 +1,12 @@
 package io.schism.harness.simulation;
 
 /**
- * A server of Apache Ratis 3. A follower sleeps for a random time and only then looks whether it has heard its leader meanwhile; if so, it sleeps
- * again. So it often notices a lost leader one sleep late.
+ * An Apache Ratis 3 server. A follower sleeps for a random time and then checks whether it has heard from its leader;
+ * if so, it sleeps again. It therefore often detects a failed leader one sleep late.
  *
- * <p>A candidate that votes for another one answers only when its own round is over. If a node is silent, that is when the round times out
- * ({@code RaftServerImpl.requestVote} waits for {@code LeaderElection}, which waits for answers).
+ * <p>A candidate that votes for another candidate responds only after its own election round ends. If a node is
+ * unresponsive, that is when the round times out ({@code RaftServerImpl.requestVote} waits for {@code LeaderElection},
+ * which waits for responses).
  */
 final class RatisNode extends SimulatedNode {
     private long heard;
@@ -22,7 +23,7 @@ final class RatisNode extends SimulatedNode {
         sleep();
     }
 
-    /** Joins in the middle of some sleep. */
+    /** Joins at a random point within a sleep. */
     @Override
     void join(int longTimeLeader) {
         super.join(longTimeLeader);
@@ -102,7 +103,7 @@ final class RatisNode extends SimulatedNode {
         return leader != NOBODY && leader != candidate && simulation.now() - heard < local(model.shortest);
     }
 
-    /** A dead peer refuses the connection at once, which counts as an answer. */
+    /** A dead peer refuses the connection immediately, which counts as a response. */
     @Override
     boolean cannotWin() {
         for (int other = 0; other < model.nodes; other++) {

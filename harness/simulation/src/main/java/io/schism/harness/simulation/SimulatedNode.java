@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** One node: what all Raft implementations have in common. When to lose patience and whom to vote for is up to the protocols. */
+/** The behavior that all simulated Raft implementations share. Subclasses decide when to time out and how to vote. */
 abstract class SimulatedNode {
     enum Role {
         FOLLOWER,
-        /** Asks whether it could win. */
+        /** Collects pre-votes. */
         PRE_CANDIDATE,
         CANDIDATE,
         LEADER
@@ -21,40 +21,41 @@ abstract class SimulatedNode {
     final ClusterModel model;
     final int id;
 
-    // On the disk
+    // Persistent state
     long term;
     int votedFor = NOBODY;
     long lastTerm;
     long lastIndex;
-    /** Whether term or vote have changed since the last write. */
+    /** Whether the term or the vote has changed since the last disk write. */
     boolean unsaved;
 
-    // Of the process
+    // Volatile state
     Role role = Role.FOLLOWER;
     int leader = NOBODY;
     boolean running;
     boolean paused;
     long busyUntil;
-    /** When the newest entry is on the disk. */
+    /** The time at which the newest log entry becomes durable. */
     private long logWritten;
-    /** Counts the processes that this node has had; events of an earlier one are void. */
+    /** The number of times the process has been killed. Events scheduled by an earlier incarnation are discarded. */
     int life;
 
     final List<Simulation.Event> missed = new ArrayList<>();
 
-    /** Who said yes and who said no, as bits. */
+    /** The nodes that granted their vote, as a bit set. {@link #no} holds those that rejected it. */
     int yes;
 
     int no;
-    /** Of a leader: when each node last answered, and up to which entry of this term it has confirmed. */
+    /** Leader state: when each node last responded. */
     private final long[] answered;
 
+    /** Leader state: the highest index of this term that each node has acknowledged. */
     private final long[] confirmed;
-    /** Of a leader: the last entry that a majority has confirmed. */
+    /** Leader state: the commit index. */
     long committed;
 
     private int commits;
-    /** How much longer than real time this node's clock takes. */
+    /** The ratio of real time to this node's clock time. */
     private final double slowness;
 
     SimulatedNode(Simulation simulation, int id) {
@@ -66,26 +67,29 @@ abstract class SimulatedNode {
         slowness = 1 + (model.drift == 0 ? 0 : model.drift * (2 * simulation.random.nextDouble() - 1));
     }
 
-    // What the protocols decide
+    // Protocol-specific behavior
 
-    /** Begins to wait for a leader anew. */
+    /** Resets the election timer. */
     abstract void restartTimer();
 
-    /** Answers a request for a vote, or a question whether it would vote. */
+    /** Handles a vote or pre-vote request. */
     abstract void judge(Message request);
 
-    /** Called when so many nodes have refused that this candidate cannot win. */
+    /** Called when enough nodes have rejected this candidate that it cannot win. */
     abstract void lost();
 
-    /** Called at every heartbeat of a leader: whether it still hears from a majority, or does not care. */
+    /**
+     * Returns whether the leader may keep leading: it hears from a majority, or CheckQuorum is off. Called on every
+     * heartbeat.
+     */
     abstract boolean hasQuorum();
 
-    /** Whether messages wait while the node writes to its disk. */
+    /** Returns whether incoming messages wait while the node writes to disk. */
     boolean waitsForDisk() {
         return true;
     }
 
-    // The life of a process
+    // Process lifecycle
 
     void start() {
         running = true;
@@ -94,7 +98,7 @@ abstract class SimulatedNode {
         restartTimer();
     }
 
-    /** Begins in a cluster that has had this leader for long. */
+    /** Initializes the node as a member of a cluster with an established leader. */
     void join(int longTimeLeader) {
         term = 1;
         lastTerm = 1;
@@ -118,7 +122,7 @@ abstract class SimulatedNode {
 
     // Elections
 
-    /** No leader was heard of for too long. */
+    /** Starts an election or pre-vote after the election timeout has expired. */
     final void timedOut() {
         if (role == Role.LEADER) {
             return;
@@ -166,18 +170,18 @@ abstract class SimulatedNode {
         }
     }
 
-    private void count(Message answer, Role asked, long forTerm) {
-        if (!answer.granted() && answer.term() > term) {
-            follow(answer.term(), NOBODY);
+    private void count(Message response, Role asked, long forTerm) {
+        if (!response.granted() && response.term() > term) {
+            follow(response.term(), NOBODY);
             return;
         }
-        if (role != asked || answer.term() != (answer.granted() ? forTerm : term)) {
-            return; // too late
+        if (role != asked || response.term() != (response.granted() ? forTerm : term)) {
+            return; // a stale response
         }
-        if (answer.granted()) {
-            yes |= 1 << answer.from();
+        if (response.granted()) {
+            yes |= 1 << response.from();
         } else {
-            no |= 1 << answer.from();
+            no |= 1 << response.from();
         }
         if (Integer.bitCount(yes) >= model.majority()) {
             if (asked == Role.PRE_CANDIDATE) {
@@ -194,7 +198,7 @@ abstract class SimulatedNode {
         return Integer.bitCount(no) >= model.majority();
     }
 
-    /** Whether the log of the asking node has everything that this one has. */
+    /** Returns whether the candidate's log is at least as up to date as this node's. */
     final boolean isUpToDate(Message request) {
         return request.lastTerm() > lastTerm || (request.lastTerm() == lastTerm && request.lastIndex() >= lastIndex);
     }
@@ -211,7 +215,7 @@ abstract class SimulatedNode {
         say(new Message(kind, id, request.from(), granted ? request.term() : term, granted, 0, 0));
     }
 
-    /** Becomes a follower; {@code of} may be {@link #NOBODY}. */
+    /** Becomes a follower of {@code of}, which may be {@link #NOBODY}. */
     final void follow(long newTerm, int of) {
         if (role == Role.LEADER) {
             simulation.tell(Step.Kind.STEPS_DOWN, id, id, term);
@@ -226,7 +230,7 @@ abstract class SimulatedNode {
         restartTimer();
     }
 
-    // Leading
+    // Leadership
 
     private void lead() {
         role = Role.LEADER;
@@ -248,7 +252,7 @@ abstract class SimulatedNode {
         ask(Kind.APPEND, term);
     }
 
-    /** Keeps the followers from losing patience. Busy clients do so too, and more often. */
+    /** Schedules the next heartbeat. Under client load, writes replace heartbeats and are sent more often. */
     private void beat(long ledTerm) {
         simulation.at(simulation.now() + local(model.timeBetweenMessages()), this, waitsForDisk(), () -> {
             if (role != Role.LEADER || term != ledTerm) {
@@ -267,7 +271,7 @@ abstract class SimulatedNode {
         });
     }
 
-    /** How many nodes, this one included, have answered since then. */
+    /** Returns how many nodes, including this one, have responded since the given time. */
     final int heardSince(long moment) {
         int heard = 1;
         for (int other = 0; other < answered.length; other++) {
@@ -295,8 +299,7 @@ abstract class SimulatedNode {
         if (entries.lastTerm() != lastTerm || entries.lastIndex() != lastIndex) {
             lastTerm = entries.lastTerm();
             lastIndex = entries.lastIndex();
-            // Entries are written in groups and beside everything else, so they delay the confirmation and nothing
-            // more.
+            // Entries are written in batches and in the background, so they delay only the acknowledgement.
             logWritten = Math.max(logWritten, simulation.now() + model.disk.draw(simulation.random));
         }
         if (logWritten > simulation.now()) {
@@ -306,7 +309,7 @@ abstract class SimulatedNode {
         }
     }
 
-    /** A leader's message came in. */
+    /** Called when a message from the leader arrives. */
     void heardLeader() {
         restartTimer();
     }
@@ -321,7 +324,7 @@ abstract class SimulatedNode {
         }
         answered[confirmation.from()] = simulation.now();
         if (confirmation.lastTerm() != term) {
-            return; // entries of earlier terms are committed by one of this term (paper, 5.4.2)
+            return; // only entries of the current term commit by counting replicas (Raft paper, 5.4.2)
         }
         long index = confirmation.lastIndex();
         confirmed[confirmation.from()] = Math.max(confirmed[confirmation.from()], index);
@@ -332,7 +335,7 @@ abstract class SimulatedNode {
         }
     }
 
-    /** Clients' writes follow when the leader's own first entry is committed; both etcd and Ratis do it so. */
+    /** Client writes start once the leader's first entry of the term is committed, as in both etcd and Ratis. */
     private void commit() {
         commits++;
         if (commits == 1) {
@@ -344,7 +347,7 @@ abstract class SimulatedNode {
 
     // Time
 
-    /** Sends once all that this node has promised is on its disk. */
+    /** Sends a message once the node's term and vote are durable. */
     private void say(Message message) {
         if (unsaved) {
             unsaved = false;
@@ -357,7 +360,7 @@ abstract class SimulatedNode {
         }
     }
 
-    /** How long this time on the node's own clock really takes. */
+    /** Converts a duration on this node's clock to real time. */
     final long local(long time) {
         return slowness == 1 ? time : (long) (time * slowness);
     }

@@ -8,8 +8,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * One cluster in virtual time. It begins with nodes that have just been started and no leader. Faults are methods: call them between two
- * {@link #run}s. Nodes are numbered from 0. Equal model, seed and calls give equal steps. Not safe for several threads.
+ * Simulates one cluster in virtual time. It starts with freshly started nodes, numbered from 0, and no leader. To
+ * inject a fault, call its method between two calls of {@link #run}. The same model, seed and calls always produce the
+ * same steps. Not thread-safe.
  */
 public final class Simulation {
     final ClusterModel model;
@@ -43,25 +44,25 @@ public final class Simulation {
         }
     }
 
-    /** Makes nodes; a test plants its mistakes here. */
+    /** A node factory. Tests use it to inject seeded bugs. */
     @FunctionalInterface
     interface NodeType {
         SimulatedNode node(Simulation simulation, int id);
     }
 
-    /** Begins with a leader that has led for long, instead of with none. Call it before anything else. */
+    /** Makes the node an established leader. Call this before any other method. */
     public void lead(int node) {
         for (SimulatedNode each : nodes) {
             each.join(node);
         }
     }
 
-    /** Lets this much time pass. */
+    /** Advances virtual time by the given duration. */
     public void run(Duration time) {
         run(time, () -> false);
     }
 
-    /** Lets time pass until the condition holds; false if it did not within this time. */
+    /** Advances virtual time until the condition holds. Returns false if the timeout expires first. */
     public boolean run(Duration most, BooleanSupplier condition) {
         long end = now + most.toNanos();
         while (!condition.getAsBoolean()) {
@@ -80,7 +81,7 @@ public final class Simulation {
     private void happen(Event event) {
         SimulatedNode node = event.node;
         if (!node.running || event.life != node.life) {
-            return; // the process that it was meant for is gone
+            return; // the event's process has been killed
         }
         if (node.paused) {
             node.missed.add(event);
@@ -91,12 +92,15 @@ public final class Simulation {
         }
     }
 
-    /** How much time has passed since the start. */
+    /** Returns the virtual time since the start. */
     public Duration time() {
         return Duration.ofNanos(now);
     }
 
-    /** The running node that leads in the highest term, if any. Cut off from the others, it may not know yet that it is the last to think so. */
+    /**
+     * Returns the running leader with the highest term, if any. It may be a partitioned leader that no longer has a
+     * quorum.
+     */
     public OptionalInt leader() {
         SimulatedNode best = null;
         for (SimulatedNode node : nodes) {
@@ -107,7 +111,7 @@ public final class Simulation {
         return best == null ? OptionalInt.empty() : OptionalInt.of(best.id);
     }
 
-    /** Whether every node that runs, but the lost one, follows this leader. */
+    /** Returns whether every running node except {@code lost} follows the given leader. */
     boolean allFollow(int leader, int lost) {
         for (SimulatedNode node : nodes) {
             if (node.running && node.id != lost && node.leader != leader) {
@@ -117,7 +121,7 @@ public final class Simulation {
         return true;
     }
 
-    /** Ends the process as a crash does. What it has written to its disk stays. */
+    /** Crashes the node. Its persistent state survives. */
     public void kill(int node) {
         if (nodes[node].running) {
             nodes[node].stop();
@@ -125,7 +129,7 @@ public final class Simulation {
         }
     }
 
-    /** Starts a killed node again. */
+    /** Restarts a killed node. */
     public void start(int node) {
         if (!nodes[node].running) {
             tell(Step.Kind.STARTED, node, node, nodes[node].term);
@@ -133,7 +137,7 @@ public final class Simulation {
         }
     }
 
-    /** Stops the process without ending it, as a long garbage collection does. Messages to it wait. */
+    /** Pauses the node, like a long garbage collection. Messages to it are queued. */
     public void pause(int node) {
         if (nodes[node].running && !nodes[node].paused) {
             nodes[node].paused = true;
@@ -141,7 +145,7 @@ public final class Simulation {
         }
     }
 
-    /** Ends a pause. */
+    /** Resumes a paused node. */
     public void resume(int node) {
         SimulatedNode sleeper = nodes[node];
         if (sleeper.running && sleeper.paused) {
@@ -152,20 +156,20 @@ public final class Simulation {
         }
     }
 
-    /** Loses all messages from one node to another; the other way stays open. Cuts add up. */
+    /** Drops all messages from one node to another, in that direction only. Each call needs its own {@link #mend}. */
     public void cut(int from, int to) {
         links[from * model.nodes + to].cuts++;
         tell(Step.Kind.CUT, from, to, nodes[from].term);
     }
 
-    /** Ends one {@link #cut}. */
+    /** Heals one {@link #cut}. */
     public void mend(int from, int to) {
         Link link = links[from * model.nodes + to];
         link.cuts = Math.max(0, link.cuts - 1);
         tell(Step.Kind.MENDED, from, to, nodes[from].term);
     }
 
-    /** The last entry of the lost leader reaches only a bare majority, the leader included. */
+    /** Replicates the failed leader's last entry to only a bare majority, including the leader. */
     void scatterLogs(int lost) {
         int missing = model.majority() - 1;
         int others = model.nodes - 1;
@@ -178,7 +182,10 @@ public final class Simulation {
         }
     }
 
-    /** A random time after which nothing depends on the beginning any more and the leader is somewhere between two heartbeats. */
+    /**
+     * Returns a random warm-up time, after which the cluster is in steady state at a random point between two
+     * heartbeats.
+     */
     Duration steadyTime() {
         long beat = model.timeBetweenMessages();
         return Duration.ofNanos((model.loss == 0 ? beat : 5 * Delay.RESEND) + random.nextLong(beat));
@@ -197,7 +204,7 @@ public final class Simulation {
         if (link.cuts > 0) {
             return;
         }
-        link.lastArrival = Math.max(link.lastArrival, now + link.delay.draw(random)); // TCP keeps the order
+        link.lastArrival = Math.max(link.lastArrival, now + link.delay.draw(random)); // TCP preserves order
         SimulatedNode receiver = nodes[message.to()];
         at(link.lastArrival, receiver, receiver.waitsForDisk(), () -> {
             if (link.cuts == 0) {
@@ -206,7 +213,7 @@ public final class Simulation {
         });
     }
 
-    /** Has a node do something later, unless its process ends before. */
+    /** Schedules an action on a node. The action is discarded if the node is killed first. */
     void at(long time, SimulatedNode node, boolean waitsForDisk, Runnable action) {
         schedule(new Event(node, waitsForDisk, action), time);
     }
@@ -223,7 +230,7 @@ public final class Simulation {
 
     private static final class Link {
         private final Delay delay;
-        /** How many are in force. */
+        /** The number of active cuts. */
         private int cuts;
 
         private long lastArrival;

@@ -3,32 +3,35 @@ package io.schism.harness.simulation;
 import java.util.Locale;
 
 /**
- * One thing that happened in a simulation.
+ * An observable event in a simulation.
  *
- * @param nanos virtual time since the start
- * @param node whom it happened to, numbered from 0
- * @param other the other node that took part, or the node itself
- * @param term the term of {@code node} at that time; of requests and votes, the term that they are for
+ * @param nanos the virtual time since the start
+ * @param node the node concerned, numbered from 0
+ * @param other the other node involved, or {@code node} if there is none
+ * @param term the term of {@code node} at that time; for vote requests and votes, the term of the election
  */
 public record Step(long nanos, Kind kind, int node, int other, long term) {
-    /** What can happen. In the texts, {@code %1$s} is the node, {@code %2$s} the other one, {@code %3$d} the term. */
+    /**
+     * The kinds of event. In the templates, {@code %1$s} is the node, {@code %2$s} the other node and {@code %3$d} the
+     * term.
+     */
     public enum Kind {
-        ASKS("%1$s hears no leader and asks whether it could win term %3$d"),
-        STANDS("%1$s stands for election in term %3$d"),
-        WOULD_VOTE("%1$s would vote for %2$s in term %3$d"),
+        ASKS("%1$s times out and requests pre-votes for term %3$d"),
+        STANDS("%1$s becomes a candidate in term %3$d"),
+        WOULD_VOTE("%1$s grants a pre-vote to %2$s for term %3$d"),
         VOTES("%1$s votes for %2$s in term %3$d"),
-        REFUSES("%1$s refuses its vote to %2$s in term %3$d"),
-        IGNORES("%1$s ignores %2$s: it has heard a leader lately"),
+        REFUSES("%1$s rejects the vote request of %2$s in term %3$d"),
+        IGNORES("%1$s ignores %2$s: it recently heard from a leader"),
         LEADS("%1$s is elected leader of term %3$d"),
         FOLLOWS("%1$s follows %2$s in term %3$d"),
-        SERVES("%1$s completes a client's write: the cluster serves again"),
-        WRITES("%1$s completes another write"),
-        STEPS_DOWN("%1$s no longer leads term %3$d"),
+        SERVES("%1$s commits a client write: the cluster is available again"),
+        WRITES("%1$s commits another write"),
+        STEPS_DOWN("%1$s steps down as leader of term %3$d"),
         KILLED("%1$s is killed"),
-        STARTED("%1$s is started again"),
+        STARTED("%1$s is restarted"),
         PAUSED("%1$s is paused"),
-        RESUMED("%1$s goes on"),
-        CUT("messages from %1$s to %2$s get lost from now on"),
+        RESUMED("%1$s is resumed"),
+        CUT("messages from %1$s to %2$s are dropped from now on"),
         MENDED("messages from %1$s reach %2$s again");
 
         private final String text;
@@ -38,7 +41,7 @@ public record Step(long nanos, Kind kind, int node, int other, long term) {
         }
     }
 
-    /** In a sentence, with nodes called n1, n2, …. */
+    /** Describes the step, with the nodes named n1, n2, and so on. */
     public String text() {
         return String.format(Locale.ROOT, kind.text, name(node), name(other), term);
     }

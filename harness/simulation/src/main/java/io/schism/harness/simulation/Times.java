@@ -3,7 +3,7 @@ package io.schism.harness.simulation;
 import java.time.Duration;
 import java.util.Arrays;
 
-/** How long something took in many trials. */
+/** The distribution of a duration over many trials. */
 public final class Times {
     private final long[] sorted;
 
@@ -12,12 +12,12 @@ public final class Times {
         Arrays.sort(sorted);
     }
 
-    /** Half of the trials took longer. */
+    /** Returns the median. */
     public Duration median() {
         return percentile(50);
     }
 
-    /** {@code percent} of the trials took at most this long. */
+    /** Returns the duration that {@code percent} percent of the trials did not exceed (nearest rank). */
     public Duration percentile(double percent) {
         if (!(percent >= 0 && percent <= 100)) {
             throw new IllegalArgumentException("percent (" + percent + ") must be 0 to 100");

@@ -1,7 +1,8 @@
 /**
- * Leader elections in virtual time: Raft as in its paper, as in etcd and as in Apache Ratis, on networks and disks of one's choice. A {@link
- * io.schism.harness.simulation.ClusterModel} says what is simulated, {@link io.schism.harness.simulation.Outages} how long nobody leads, and
- * {@link io.schism.harness.simulation.Simulation} runs one cluster step by step. The package needs nothing but the JDK.
+ * Simulates leader elections in virtual time for textbook Raft, etcd and Apache Ratis, with configurable network and
+ * disk latencies. {@link io.schism.harness.simulation.ClusterModel} describes the cluster,
+ * {@link io.schism.harness.simulation.Outages} computes failover times, and
+ * {@link io.schism.harness.simulation.Simulation} runs one cluster step by step. Depends only on the JDK.
  */
 @NullMarked
 package io.schism.harness.simulation;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What must hold in every run of Raft (figure 3 of its paper), checked at each step. */
+/** Checks Raft's safety properties (figure 3 of the paper) at every step. */
 final class ElectionRules implements Consumer<Step> {
     private final Map<Long, Integer> leaders = new HashMap<>();
     private final Map<String, Integer> votes = new HashMap<>();
@@ -17,7 +17,7 @@ final class ElectionRules implements Consumer<Step> {
     private final List<String> broken = new ArrayList<>();
     private final List<Simulation> watched = new ArrayList<>();
     private int elections;
-    /** The newest entry that a client was told of. */
+    /** The term of the newest entry that was acknowledged to a client. */
     private long promisedTerm;
 
     private long promisedIndex;
@@ -26,7 +26,7 @@ final class ElectionRules implements Consumer<Step> {
         watched.add(simulation);
     }
 
-    /** The rules that were broken, in words; empty if all is well. */
+    /** Returns a message for each violation found so far. */
     List<String> broken() {
         return broken;
     }
@@ -54,7 +54,7 @@ final class ElectionRules implements Consumer<Step> {
             case STANDS -> vote(step, step.node());
             case VOTES -> vote(step, step.other());
             default -> {
-                // Checked by the term alone.
+                // Only the term check below applies.
             }
         }
         if (step.kind() != Step.Kind.ASKS
@@ -63,7 +63,7 @@ final class ElectionRules implements Consumer<Step> {
                 && step.kind() != Step.Kind.REFUSES) {
             Long before = terms.put(step.node(), step.term());
             if (before != null && before > step.term()) {
-                broken.add("a term went back: " + step.text());
+                broken.add("a term decreased: " + step.text());
             }
         }
     }

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Leaders of real members of etcd were stopped too: no election after half the time-out, 10 of 36 after the time-out, all after twice as long. */
+/**
+ * Compares with pauses of real etcd leaders: half the election timeout caused no elections, one timeout caused 10 in 36
+ * trials, and two timeouts always caused one.
+ */
 class LeaderPausesTest {
     private static final ClusterModel ETCD =
             ClusterModel.etcd(3, Duration.ofMillis(20), Duration.ofMillis(200)).withPreVote(false);

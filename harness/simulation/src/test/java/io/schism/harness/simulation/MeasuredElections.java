@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Outages that were measured on three local members of etcd 3.4.23 without pre-vote, whose leader was killed again and again on a calm machine, and
- * the same simulated. Nothing is fitted. All times are in milliseconds.
+ * Failover times measured by repeatedly killing the leader of a local three-member etcd 3.4.23 cluster, without
+ * pre-vote, on an idle machine, along with their simulation. No parameter is fitted. All times are in milliseconds.
  *
- * @param roundTrip the round trip between the members, in addition to 0.3 ms
- * @param trials how many leaders were killed
- * @param median the median outage that was measured
- * @param p90 its 90th percentile
+ * @param roundTrip the round-trip time between members, on top of 0.3 ms
+ * @param trials the number of leaders killed
+ * @param median the measured median failover time
+ * @param p90 the measured p90 failover time
  */
 public record MeasuredElections(int roundTrip, int heartbeat, int electionTimeout, int trials, int median, int p90) {
     private static final int SIMULATED = 10_000;
     private static final int REPEATED = 200;
     private static final long SEED = 1;
 
-    /** Every setting that was measured. */
+    /** Returns all measured configurations. */
     public static List<MeasuredElections> all() {
         return List.of(
                 new MeasuredElections(0, 10, 100, 100, 136, 239),
@@ -43,12 +43,15 @@ public record MeasuredElections(int roundTrip, int heartbeat, int electionTimeou
                 .withNetwork(Network.alike(Delay.atLeast(oneWay, jitter)));
     }
 
-    /** The same outages, simulated many times. */
+    /** Returns the simulated failover times for this configuration. */
     public Times simulated() {
         return Outages.simulate(model(), SIMULATED, SEED).served();
     }
 
-    /** Where the 90th percentile of so few trials lies, 95 times in 100, when the simulation is right. */
+    /**
+     * Returns the interval that contains the p90 of {@code trials} trials with 95% probability, according to the
+     * simulation.
+     */
     public List<Duration> scatter() {
         Times each = new Times(LongStream.range(0, REPEATED)
                 .map(seed -> Outages.simulate(model(), trials, seed)

@@ -7,69 +7,68 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A way to cut the links of a cluster, and what comes of it.
+ * A partition topology whose effect on a cluster can be simulated.
  *
- * @param name in words
- * @param open which links stay open
+ * @param name a description of the topology
+ * @param open the links that stay connected
  */
 public record NetworkSplit(String name, Links open) {
-    /** For how many election time-outs a cluster is watched after the cut. */
+    /** The number of election timeouts for which the cluster is observed after the partition starts. */
     public static final int WATCHED = 30;
 
     private static final int TRIALS = 15;
 
-    /** Says of each link, from one node to another, whether it stays open. Node 0 leads. */
+    /** Decides whether each directed link stays connected. Node 0 is the leader. */
     @FunctionalInterface
     public interface Links {
         boolean isOpen(int from, int to);
     }
 
     /**
-     * What came of it, as the median of many trials.
+     * The median outcome over many trials.
      *
-     * @param served in how many of the time-outs after the cut a write succeeded
-     * @param servedAtEnd whether writes succeeded in all of the last ten
-     * @param pause how many time-outs passed until writes succeeded again; 0 if they never stopped for one
-     * @param elections how many leaders were elected after the cut
+     * @param served the number of election timeout periods after the partition in which a write succeeded
+     * @param servedAtEnd whether writes succeeded in each of the last ten periods
+     * @param pause the longest gap between successful writes, in election timeouts; 0 if it was under half a timeout
+     * @param elections the number of leaders elected after the partition
      */
     public record Outcome(int served, boolean servedAtEnd, double pause, int elections) {}
 
-    /** The cuts worth knowing, for a cluster of this size: an odd number from 3 on. */
+    /** Returns the notable topologies for a cluster of the given size, which must be odd and at least 3. */
     public static List<NetworkSplit> of(int nodes) {
         int minority = (nodes - 1) / 2;
         int last = nodes - 1;
         List<NetworkSplit> all = new ArrayList<>();
-        all.add(new NetworkSplit("the leader alone, the others together", (from, to) -> from == 0 == (to == 0)));
+        all.add(new NetworkSplit("the leader isolated", (from, to) -> from == 0 == (to == 0)));
         if (minority > 1) {
             all.add(new NetworkSplit(
-                    "the leader with a minority (" + minority + " of " + nodes + ")",
+                    "the leader in a minority (" + minority + " of " + nodes + ")",
                     (from, to) -> from < minority == to < minority));
         }
         all.add(new NetworkSplit(
-                "the leader with a majority (" + (minority + 1) + " of " + nodes + ")",
+                "the leader in a majority (" + (minority + 1) + " of " + nodes + ")",
                 (from, to) -> from <= minority == to <= minority));
         all.add(new NetworkSplit(
-                "three sides, none with a majority (" + minority + ", " + minority + ", 1)",
+                "three components, none with a majority (" + minority + ", " + minority + ", 1)",
                 (from, to) -> from != last && to != last && from / minority == to / minority));
-        all.add(new NetworkSplit("the leader hears nobody, but all hear it", (from, to) -> to != 0));
-        all.add(new NetworkSplit("nobody hears the leader, but it hears all", (from, to) -> from != 0));
+        all.add(new NetworkSplit("the leader's inbound traffic dropped", (from, to) -> to != 0));
+        all.add(new NetworkSplit("the leader's outbound traffic dropped", (from, to) -> from != 0));
         all.add(new NetworkSplit(
-                "one follower does not hear the leader, all else passes", (from, to) -> from != 0 || to != last));
-        all.add(new NetworkSplit("one follower hears nobody, but all hear it", (from, to) -> to != last));
+                "traffic from the leader to one follower dropped", (from, to) -> from != 0 || to != last));
+        all.add(new NetworkSplit("one follower's inbound traffic dropped", (from, to) -> to != last));
         all.add(new NetworkSplit(
-                "the leader and one follower do not reach each other, all else passes",
+                "traffic between the leader and one follower dropped",
                 (from, to) -> Math.min(from, to) != 0 || Math.max(from, to) != last));
         if (minority > 1) {
             all.add(new NetworkSplit(
-                    "two halves, joined by one follower",
+                    "two halves, bridged by one follower",
                     (from, to) -> from == minority || to == minority || from < minority == to < minority));
-            all.add(new NetworkSplit(
-                    "one follower reaches all, nobody else reaches anyone", (from, to) -> from == 1 || to == 1));
+            all.add(new NetworkSplit("a star with one follower at the center", (from, to) -> from == 1 || to == 1));
         }
         return all;
     }
 
-    /** Cuts the links of a cluster whose clients write all the time. Equal seeds give equal outcomes. */
+    /** Partitions a cluster under continuous client writes. Deterministic for a given seed. */
     public Outcome simulate(ClusterModel model, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Trial[] trials = new Trial[TRIALS];

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Times without a leader that Ongaro published in his dissertation ("Consensus: Bridging Theory and Practice", 2014, chapter 9), read off the
- * curves, and the same elections simulated. Percentiles are those of {@link #PERCENTILES}.
+ * Times without a leader, read from the plots in Ongaro's dissertation ("Consensus: Bridging Theory and Practice",
+ * 2014, chapter 9), along with their simulation.
  *
- * @param name the election time-out, as on the curve
- * @param published milliseconds at each percentile
- * @param simulated the same elections here
+ * @param name the label of the curve, such as its election timeout
+ * @param published the published time in milliseconds at each of the {@link #PERCENTILES}
+ * @param simulated the simulated times for the same setup
  */
 public record PublishedElections(String name, List<Integer> published, Times simulated) {
     public static final List<Integer> PERCENTILES = List.of(10, 20, 30, 40, 50, 60, 70, 80, 90, 95, 99);
@@ -21,8 +21,9 @@ public record PublishedElections(String name, List<Integer> published, Times sim
     private static final long SEED = 1;
 
     /**
-     * Section 9.4, measured: five LogCabin servers on a LAN lose their leader a thousand times; two of the four others lack an entry and cannot win. Two numbers
-     * are fitted, to all curves at once: the least and the mean time of a disk write.
+     * Returns the measurements of section 9.4: five LogCabin servers on a LAN lose their leader 1,000 times, and two of
+     * the other four lack an entry and cannot win. Two parameters are fitted, across all curves: the minimum and the
+     * mean disk write time.
      */
     public static List<PublishedElections> lan() {
         return List.of(
@@ -52,8 +53,9 @@ public record PublishedElections(String name, List<Integer> published, Times sim
     }
 
     /**
-     * Section 9.4, simulated by its author: five servers across the United States, 30 to 40 ms apart, time-outs of 300 to 600 ms, disks that take no time, some servers dead
-     * from the start. Nothing is fitted.
+     * Returns Ongaro's own simulation from section 9.4: five servers across the United States, 30 to 40 ms apart, with
+     * election timeouts of 300 to 600 ms, instant disk writes, and some servers down from the start. No parameter is
+     * fitted.
      */
     public static List<PublishedElections> wan() {
         return List.of(
@@ -83,7 +85,7 @@ public record PublishedElections(String name, List<Integer> published, Times sim
         return simulation.now();
     }
 
-    /** How far the simulation is off at a percentile: 0.1 means 10 % too long. */
+    /** Returns the relative error of the simulation at a percentile; 0.1 means 10% too long. */
     public double error(int percentile) {
         double expected = published.get(PERCENTILES.indexOf(percentile));
         return simulated.percentile(percentile).toNanos() / 1e6 / expected - 1;

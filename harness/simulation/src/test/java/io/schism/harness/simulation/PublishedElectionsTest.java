@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The seed is fixed, so these figures are the same on every machine. */
+/** Compares the simulation with published results. The seed is fixed, so results are the same on every machine. */
 class PublishedElectionsTest {
     @Test
     void matchesTheMeasuredElectionsOnALan() {
@@ -31,7 +31,7 @@ class PublishedElectionsTest {
         });
     }
 
-    /** In the paper it took more than ten seconds each time. */
+    /** In the Raft paper, elections without randomized timeouts consistently took more than ten seconds. */
     @Test
     void electsNobodyInTenSecondsWithoutRandomness() {
         Outages outages = Outages.simulate(PublishedElections.lanModel(150, 150), 100, 1);
@@ -40,7 +40,7 @@ class PublishedElectionsTest {
         assertThat(outages.givenUp()).isEqualTo(1);
     }
 
-    /** The red gate: with disks that take no time the published curves cannot be had. */
+    /** Shows that the comparison can fail: with instant disk writes, the simulation misses the published curves. */
     @Test
     void isFarOffWithoutTheDisk() {
         ClusterModel model = PublishedElections.lanModel(150, 155).withDisk(Delay.of(Duration.ZERO));

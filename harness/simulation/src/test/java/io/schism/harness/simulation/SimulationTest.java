@@ -26,7 +26,7 @@ class SimulationTest {
                 .withDrift(0.1);
     }
 
-    /** Random faults, one every 100 ms on average. */
+    /** Injects random faults, one every 100 ms on average, and returns the invariant checker. */
     private static ElectionRules storm(ClusterModel model, long seed, Simulation.NodeType type) {
         ElectionRules rules = new ElectionRules();
         SplittableRandom random = new SplittableRandom(seed);
@@ -62,10 +62,10 @@ class SimulationTest {
             assertThat(rules.broken()).as("%s, seed %d", protocol, seed).isEmpty();
             elections += rules.elections();
         }
-        assertThat(elections).as("elections that were judged").isGreaterThan(RUNS);
+        assertThat(elections).as("elections checked").isGreaterThan(RUNS);
     }
 
-    /** The red gate of the test above. */
+    /** Seeded-bug test for the one-vote-per-term and election safety checks. */
     @Test
     void findsTheNodeThatVotesTwice() {
         assertThat(broken(Forgetful::new))
@@ -73,7 +73,7 @@ class SimulationTest {
                 .anyMatch(rule -> rule.startsWith("two leaders in one term"));
     }
 
-    /** The same for the rule about logs. */
+    /** Seeded-bug test for the leader completeness check. */
     @Test
     void findsTheNodeThatVotesForLogsWithoutCommittedEntries() {
         assertThat(broken(Credulous::new)).anyMatch(rule -> rule.startsWith("a committed entry is missing"));
@@ -88,7 +88,7 @@ class SimulationTest {
         return broken;
     }
 
-    /** Does not remember whom it has voted for. */
+    /** A buggy node that forgets its vote. */
     private static final class Forgetful extends PaperNode {
         private Forgetful(Simulation simulation, int id) {
             super(simulation, id);
@@ -101,7 +101,7 @@ class SimulationTest {
         }
     }
 
-    /** Takes every log for complete. */
+    /** A buggy node that treats every candidate's log as up to date. */
     private static final class Credulous extends PaperNode {
         private Credulous(Simulation simulation, int id) {
             super(simulation, id);
@@ -114,7 +114,9 @@ class SimulationTest {
         }
     }
 
-    /** The candidate writes its vote, a voter another, and a follower two entries. */
+    /**
+     * Failover needs four sequential disk writes: the candidate's vote, a voter's vote, and two entries on a follower.
+     */
     @ParameterizedTest
     @EnumSource
     void waitsForEveryWriteToTheDisk(Protocol protocol) {
@@ -131,7 +133,7 @@ class SimulationTest {
                 .isEqualTo(Duration.ofMillis(80));
     }
 
-    /** The follower that cannot win waits for the silent leader, and holds back its vote for the other one. */
+    /** The follower that cannot win waits for the unresponsive leader, which delays its vote for the other follower. */
     @Test
     void aSilentLeaderDelaysTheElectionOfRatis() {
         ClusterModel model = ClusterModel.ratis(3, Duration.ofMillis(160), Duration.ofMillis(400))

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 
-/** The directories of the nodes of one run. Safe for several threads, one operation a node at a time. */
+/** The log and data directories of the nodes of one run. Thread-safe if each node has one operation at a time. */
 final class Directories {
     private static final int TAIL_BYTES = 64 * 1024;
 
@@ -24,7 +24,7 @@ final class Directories {
     private final Set<Node> nodes = new ConcurrentSkipListSet<>();
     private final Optional<NodeDisks> disks;
 
-    /** Makes them. */
+    /** Creates the directories of all nodes in the layout. */
     Directories(LocalLayout layout, Optional<NodeDisks> disks) {
         this.layout = layout;
         this.disks = disks;
@@ -32,7 +32,7 @@ final class Directories {
         layout.nodes().forEach(this::add);
     }
 
-    /** Makes those of one more node; does nothing when they exist. */
+    /** Creates the directories of an additional node. Idempotent. */
     void add(Node node) {
         make(logs(node));
         make(data(node));
@@ -40,9 +40,9 @@ final class Directories {
     }
 
     /**
-     * Empties the data directory of a node and leaves the directory itself, which may be a mount point.
+     * Empties the data directory of a node. Keeps the directory itself, which may be a mount point.
      *
-     * @return how many bytes its files had
+     * @return the total size of the deleted files, in bytes
      */
     long wipe(Node node) throws IOException {
         Path directory = seen(node);
@@ -58,7 +58,7 @@ final class Directories {
         return bytes;
     }
 
-    /** Deletes the data of a node but for the content of this folder, which takes its place. */
+    /** Replaces the data of a node with the contents of the given subdirectory of its data directory. */
     void replace(Node node, String folder) throws IOException {
         Path directory = seen(node);
         Path kept = directory.resolve(folder);
@@ -88,7 +88,7 @@ final class Directories {
         return layout.dataDirectory().resolve(node.name()).toAbsolutePath();
     }
 
-    /** Where the node's process finds its data: on a disk of its own, if it has one. */
+    /** Returns the data directory as the node's process sees it: the mount point of its disk, if it has one. */
     Path seen(Node node) {
         return disks.flatMap(all -> all.data(node)).orElseGet(() -> data(node));
     }
@@ -98,7 +98,7 @@ final class Directories {
             Files.createDirectories(directory);
         } catch (IOException e) {
             throw new EnvironmentException(
-                    "cannot make directory " + directory + " (" + e + "); choose another or make it writable", e);
+                    "cannot create directory " + directory + " (" + e + "); choose another or make it writable", e);
         }
         if (!Files.isWritable(directory)) {
             throw new EnvironmentException(
@@ -113,14 +113,14 @@ final class Directories {
         try (Stream<Path> entries = Files.list(directory)) {
             if (entries.findAny().isPresent()) {
                 throw new EnvironmentException("data directory " + directory
-                        + " is not empty and a new cluster must not find old data; remove it or choose another");
+                        + " is not empty, but a new cluster must start without data; delete it or choose another");
             }
         } catch (IOException e) {
             throw new EnvironmentException("cannot read directory " + directory + " (" + e + "); choose another", e);
         }
     }
 
-    /** Removes the data, unless it is to be kept. */
+    /** Deletes the data, unless the layout keeps it. */
     void removeData() throws IOException {
         if (layout.keepData()) {
             return;
@@ -142,7 +142,7 @@ final class Directories {
         }
     }
 
-    /** The last lines of the file, of its last 64 KiB at most; empty when there is none. */
+    /** Returns the last lines of a file, reading at most 64 KiB. Returns an empty string if the file is missing. */
     static String tail(Path file, int lines) {
         if (!Files.isReadable(file)) {
             return "";

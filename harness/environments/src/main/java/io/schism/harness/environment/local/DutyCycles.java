@@ -18,9 +18,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds processes back by signals, which needs no control group and so no rights: the process runs for five milliseconds, then stands still for
- * so long that it cannot use more than its share even when all its threads run at once. The pauses are longer than those of the kernel's
- * quota; to clients of the node it looks the same. Safe for several threads.
+ * Throttles CPU with SIGSTOP and SIGCONT, which needs neither cgroups nor privileges. The process runs for 5 ms and is
+ * then stopped long enough to stay within its share even if all its threads run in parallel. The pauses are longer than
+ * with a kernel quota, but look the same to clients. Thread-safe.
  */
 final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
     private static final Duration AWAKE = Duration.ofMillis(5);
@@ -58,7 +58,7 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
         return cycle.stops.get();
     }
 
-    /** Also counts where an earlier limit has failed: the new one may work. */
+    /** Returns the count even if an earlier limit has failed, because the new limit may work. */
     @Override
     public synchronized OptionalLong throttledBefore(Node node) {
         return OptionalLong.of(cycle(node).stops.get());
@@ -77,7 +77,7 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
         return open;
     }
 
-    /** Lets all processes run. */
+    /** Stops throttling all processes. */
     @Override
     public synchronized void close() {
         for (Cycle cycle : cycles.values()) {
@@ -89,7 +89,7 @@ final class DutyCycles implements CpuLimits.Throttle, AutoCloseable {
         }
     }
 
-    /** How long a process stands still after each {@link #AWAKE}, so that it uses no more than so many cores. */
+    /** Returns how long to stop a process after each {@link #AWAKE} period so that it uses at most {@code cores}. */
     static Duration asleep(double cores, int processors) {
         double rounds = Math.max(0, processors / cores - 1);
         return Duration.ofNanos(Math.round(AWAKE.toNanos() * rounds));

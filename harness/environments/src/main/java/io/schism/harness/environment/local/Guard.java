@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A shell process that cleans up when the harness is killed, even by {@code kill -9}: when its standard input ends, it kills the processes that
- * it watches and removes the control groups that it knows, with the processes in them. Nodes cannot do that themselves: a stopped process
- * notices nothing. Safe for several threads.
+ * A shell process that cleans up after the harness dies, even from {@code kill -9}. When its stdin closes, it kills the
+ * registered processes and removes the registered cgroups along with their members. Nodes cannot clean up after
+ * themselves, because a stopped process runs no code. Thread-safe.
  */
 final class Guard implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -21,24 +21,27 @@ final class Guard implements AutoCloseable {
 
     Guard(Shell shell, String runName) {
         try {
-            // In a variable, so that a list of processes shows one short line and not the script.
+            // Pass the script in a variable, so that ps shows one short line.
             ProcessBuilder builder = shell.prepare("eval \"$SCHISM_GUARD\"", List.of("schism-guard", runName));
             builder.environment()
                     .put("SCHISM_GUARD", GroupSweeping.functions() + GroupSweeping.text(Guard.class, "guard.sh"));
             process = new LineProcess(builder.redirectError(ProcessBuilder.Redirect.DISCARD));
         } catch (IOException e) {
             throw new EnvironmentException(
-                    "cannot start the guard process (" + e.getMessage() + "); a POSIX sh must be on PATH", e);
+                    "cannot start the reaper process (" + e.getMessage() + "); a POSIX sh must be on PATH", e);
         }
     }
 
-    /** Returns when the guard watches the process. Only then may it start the program. */
+    /** Registers a process and waits for the acknowledgement. The process must not exec the node's program earlier. */
     synchronized void watch(long pid) throws IOException {
         order("+ " + pid);
         expect(String.valueOf(pid));
     }
 
-    /** Returns when the guard knows this control group, which may be made then; the groups of the nodes are under it. */
+    /**
+     * Registers the parent cgroup of the nodes and waits for the acknowledgement. The cgroup must not be created
+     * earlier.
+     */
     synchronized void sweep(Path group) throws IOException {
         order("@ " + group);
         expect("@");
@@ -47,16 +50,16 @@ final class Guard implements AutoCloseable {
     private void expect(String wanted) throws IOException {
         String answer = process.receive();
         if (!wanted.equals(answer)) {
-            throw new IOException("the guard process answered " + answer + " instead of " + wanted);
+            throw new IOException("the reaper process responded with " + answer + " instead of " + wanted);
         }
     }
 
-    /** The process has ended, and its identifier may soon belong to another. */
+    /** Unregisters a process that has exited, because its PID may be reused. */
     synchronized void forget(long pid) {
         try {
             order("- " + pid);
         } catch (IOException e) {
-            // The guard is gone and kills nothing any more.
+            // The reaper has exited, so it cannot kill the wrong process.
         }
     }
 
@@ -65,11 +68,11 @@ final class Guard implements AutoCloseable {
             process.send(line);
         } catch (IOException e) {
             throw new IOException(
-                    "the guard process is gone, and without it a node could outlive the harness; start a new run", e);
+                    "the reaper process has exited, so a node could outlive the harness; start a new run", e);
         }
     }
 
-    /** Ends the guard, which kills what it still watches. */
+    /** Stops the reaper, which kills all processes that are still registered. */
     @Override
     public synchronized void close() {
         process.end(PATIENCE);

@@ -38,17 +38,18 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * Nodes as child processes on loopback, without root and without containers; Linux and macOS. Every byte between nodes, and between clients
- * and nodes, passes through a {@link LinkProxy} in this JVM. When the harness dies, a guard process kills the nodes, paused and frozen ones
- * included. Safe for several threads.
+ * Runs nodes as child processes on loopback, on Linux or macOS, without root or containers. All peer and client
+ * traffic passes through a {@link LinkProxy} in this JVM. If the harness dies, a reaper process kills the nodes,
+ * including paused and frozen ones. Thread-safe.
  *
- * <p>What a client sees at {@link #clientAddress}:
+ * <p>A client that connects to {@link #clientAddress} observes the following:
  * <ul>
- *   <li>A dead node refuses the connection. On Linux the kernel does, because the port is closed. Elsewhere, and while a process runs but does not
- *       listen yet, the connection is accepted and reset before a byte is read; no part of a request reaches the node then.
- *   <li>A paused node, and every node behind a partition, accepts the connection and is silent.
- *   <li>So a reset alone does not tell whether the request reached the node, unless the protocol makes the server speak first, as HTTP/2 does: gRPC
- *       sends no call before the server's settings.
+ *   <li>A dead node refuses the connection. On Linux the port is closed, so the kernel refuses it. On other systems,
+ *       and while a process is running but not yet listening, the connection is accepted and then reset before any
+ *       byte is read, so no part of the request reaches the node.
+ *   <li>A paused or partitioned node accepts the connection but does not respond.
+ *   <li>A reset alone therefore does not show whether the request reached the node, unless the protocol has the server
+ *       send first. HTTP/2 does: gRPC sends no call before it has received the server's settings.
  * </ul>
  */
 public final class LocalEnvironment implements Environment {
@@ -95,7 +96,10 @@ public final class LocalEnvironment implements Environment {
         }
     }
 
-    /** Nothing was started yet: only ports and empty directories have to go. The guard ends with us. */
+    /**
+     * Releases ports and empty directories after a failed construction. No node has started, and the reaper exits with
+     * this JVM.
+     */
     private void undo(EnvironmentException cause) {
         proxy.close();
         ports.close();
@@ -119,20 +123,20 @@ public final class LocalEnvironment implements Environment {
     }
 
     /**
-     * Makes directories, ports, proxies and the guard; no node runs yet.
+     * Creates the directories, ports, proxies and reaper. Does not start any node.
      *
-     * @throws EnvironmentException when it cannot be done
+     * @throws EnvironmentException if the environment cannot be created
      */
     public static LocalEnvironment create(LocalLayout layout) {
         return create(layout, Optional.empty(), Optional.empty());
     }
 
     /**
-     * The same.
+     * Creates an environment like {@link #create(LocalLayout)}, with clock restrictions and disks.
      *
-     * @param monotonicRefusal why the monotonic clock of the system that will run should be left alone, or empty
-     * @param disks a disk for each node, or none; closed with the environment
-     * @throws EnvironmentException when it cannot be done; the disks are closed then
+     * @param monotonicRefusal why the monotonic clock of the system under test must not be skewed, or empty
+     * @param disks the nodes' disks, or empty; closed together with the environment
+     * @throws EnvironmentException if the environment cannot be created; the disks are then closed
      */
     public static LocalEnvironment create(
             LocalLayout layout, Optional<String> monotonicRefusal, Optional<NodeDisks> disks) {
@@ -181,7 +185,7 @@ public final class LocalEnvironment implements Environment {
         try {
             for (Node node : layout.nodes()) {
                 if (!node.equals(layout.nodes().get(0)) && !Polling.sleep(launcher.startsApart())) {
-                    throw new EnvironmentException("interrupted while the nodes were started");
+                    throw new EnvironmentException("interrupted while starting the nodes");
                 }
                 processes.start(node);
             }
@@ -254,7 +258,7 @@ public final class LocalEnvironment implements Environment {
     /**
      * {@inheritDoc}
      *
-     * @throws EnvironmentException when something could not be removed; all else has been by then
+     * @throws EnvironmentException if any cleanup step failed; all other steps have still run
      */
     @Override
     public synchronized void close() {
@@ -292,7 +296,7 @@ public final class LocalEnvironment implements Environment {
         try {
             directories.removeData();
         } catch (IOException e) {
-            left.add("data under " + layout.dataDirectory() + " is not removed (" + e + ")");
+            left.add("could not delete the data in " + layout.dataDirectory() + " (" + e + ")");
         }
         proxy.defect().ifPresent(defect -> left.add(defect.message()));
         if (!left.isEmpty()) {

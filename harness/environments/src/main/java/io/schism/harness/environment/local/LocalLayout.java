@@ -9,32 +9,35 @@ import java.util.stream.IntStream;
 /**
  * The nodes of a local environment and their directories.
  *
- * @param nodes the members, names unique
- * @param nodesDirectory has a directory of logs for each node; stays after the run
- * @param dataDirectory has a directory of durable data for each node; removed after the run
- * @param keepData whether the data stays, too
- * @param peerPorts how many ports each node has that its peers reach by plain TCP
+ * @param nodes the cluster members, with unique names
+ * @param nodesDirectory contains a log directory for each node; kept after the run
+ * @param dataDirectory contains a data directory for each node; deleted after the run
+ * @param keepData whether to keep the data directories after the run
+ * @param peerPorts the number of ports per node that peers connect to with plain TCP
  */
 public record LocalLayout(List<Node> nodes, Path nodesDirectory, Path dataDirectory, boolean keepData, int peerPorts) {
     public LocalLayout {
         nodes = nodes.stream().sorted().toList();
         if (nodes.isEmpty() || new HashSet<>(nodes).size() != nodes.size() || nodes.contains(Node.CLIENTS)) {
-            throw new IllegalArgumentException("nodes (" + nodes + ") must be one or more different members");
+            throw new IllegalArgumentException("nodes (" + nodes + ") must be one or more distinct members");
         }
     }
 
-    /** Nodes {@code n1} to {@code n<count>}; logs in {@code nodes/}, data in {@code data/} of the run's directory, data not kept. */
+    /**
+     * Returns a layout of nodes {@code n1} to {@code n<count>}, with logs in {@code nodes/} and data in {@code data/}
+     * under the run directory. The data is deleted after the run.
+     */
     public static LocalLayout of(int count, Path runDirectory) {
         return of(
                 IntStream.rangeClosed(1, count).mapToObj(i -> new Node("n" + i)).toList(), runDirectory);
     }
 
-    /** The same for nodes with these names. */
+    /** Returns a layout like {@link #of(int, Path)} for the given nodes. */
     public static LocalLayout of(List<Node> nodes, Path runDirectory) {
         return new LocalLayout(nodes, runDirectory.resolve("nodes"), runDirectory.resolve("data"), false, 0);
     }
 
-    /** The name of the run's directory. */
+    /** Returns the name of the run directory. */
     String run() {
         Path parent = nodesDirectory.toAbsolutePath().normalize().getParent();
         return parent == null || parent.getFileName() == null
@@ -42,12 +45,12 @@ public record LocalLayout(List<Node> nodes, Path nodesDirectory, Path dataDirect
                 : parent.getFileName().toString();
     }
 
-    /** The same, but the data directories stay. */
+    /** Returns a copy that keeps the data directories after the run. */
     public LocalLayout keepingData() {
         return new LocalLayout(nodes, nodesDirectory, dataDirectory, true, peerPorts);
     }
 
-    /** The same with so many ports a node that its peers reach by plain TCP. */
+    /** Returns a copy with the given number of plain TCP peer ports per node. */
     public LocalLayout withPeerPorts(int number) {
         return new LocalLayout(nodes, nodesDirectory, dataDirectory, keepData, number);
     }

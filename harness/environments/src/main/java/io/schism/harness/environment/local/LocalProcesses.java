@@ -22,9 +22,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The processes of all nodes. Safe for several threads. */
+/** Controls the processes of all local nodes. Thread-safe. */
 final class LocalProcesses implements ProcessControl {
-    /** The standard output and error of a node, from all its starts. */
+    /** The file that collects a node's stdout and stderr across restarts. */
     static final String LOG = "output.log";
 
     private final List<Site> sites;
@@ -37,7 +37,7 @@ final class LocalProcesses implements ProcessControl {
     private final Consumer<Node> started;
     private volatile @Nullable Launcher launcher;
 
-    /** {@code started} is called after every start, when the program runs. */
+    /** Creates the control. {@code started} is called after every start, once the node's program is running. */
     LocalProcesses(
             List<Site> sites,
             LinkProxy proxy,
@@ -62,7 +62,7 @@ final class LocalProcesses implements ProcessControl {
         sites.forEach(this::add);
     }
 
-    /** Adds a node without starting it; does nothing when it is known. */
+    /** Adds a node without starting it. Idempotent. */
     void add(Site site) {
         homes.put(site.node(), site);
         processes.computeIfAbsent(site.node(), node -> maker.apply(site));
@@ -72,12 +72,12 @@ final class LocalProcesses implements ProcessControl {
         launcher = starter;
     }
 
-    /** From now on no node starts: a fault that heals late must not bring one back after the end of the run. */
+    /** Prevents further starts, so that a fault that heals late cannot restart a node after the run. */
     void end() {
         launcher = null;
     }
 
-    /** The process of a node, dead or alive. */
+    /** Returns the process of a node, whether or not it is running. */
     NodeProcess of(Node node) {
         NodeProcess process = processes.get(node);
         if (process == null) {
@@ -92,7 +92,7 @@ final class LocalProcesses implements ProcessControl {
         synchronized (process) {
             Launcher current = launcher;
             if (current == null) {
-                throw new FaultException("cannot start " + node + ": the environment does not run");
+                throw new FaultException("cannot start " + node + ": the environment is not running");
             }
             if (process.state() != State.DEAD) {
                 return;
@@ -107,14 +107,17 @@ final class LocalProcesses implements ProcessControl {
         }
     }
 
-    /** The nodes with which the run began, and the one that is starting if it was added later. */
+    /** Returns the initial nodes, plus the given one if it was added later. */
     private List<Site> withAdded(Site site) {
         return sites.contains(site)
                 ? sites
                 : Stream.concat(sites.stream(), Stream.of(site)).toList();
     }
 
-    /** Closes the client port while there is no process. Asks for the state each time, because the news of an end may arrive after a new start. */
+    /**
+     * Keeps the client port closed while the node is down. Rereads the state each time, because an exit notification
+     * may arrive after a restart.
+     */
     private void update(Node node) {
         if (!closesPorts) {
             return;
@@ -128,7 +131,7 @@ final class LocalProcesses implements ProcessControl {
     private static void requireFree(Site site, int port) {
         if (!Ports.free(port)) {
             throw new FaultException("port " + port + " of " + site.node()
-                    + " is in use by another program; end that program or start a new run, which chooses other ports");
+                    + " is in use by another program; stop that program or start a new run, which chooses other ports");
         }
     }
 
@@ -177,12 +180,12 @@ final class LocalProcesses implements ProcessControl {
         return List.copyOf(processes.keySet());
     }
 
-    /** Whether the kernel's freezer holds it. Then it need not be stopped, and would not react to signals. */
+    /** Returns whether the node's cgroup is frozen. A frozen process ignores signals and need not be stopped. */
     boolean frozen(Node node) {
         return groups.frozen(node);
     }
 
-    /** Does something with a node while nobody else signals or starts its process. */
+    /** Runs an action while no other thread can signal or start the node's process. */
     void undisturbed(Node node, Runnable work) {
         NodeProcess process = of(node);
         synchronized (process) {

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Adds local nodes and works on the data of dead ones. Safe for several threads. */
+/** Adds and removes local nodes, and modifies the data of stopped nodes. Thread-safe. */
 final class LocalProvisioning implements Provisioning {
     private static final long PROGRAM_SECONDS = 20;
 
@@ -67,7 +67,7 @@ final class LocalProvisioning implements Provisioning {
         try {
             return directories.wipe(dead);
         } catch (IOException e) {
-            throw new FaultException("the data of " + dead + " cannot be deleted: " + e, e);
+            throw new FaultException("cannot delete the data of " + dead + ": " + e, e);
         }
     }
 
@@ -85,7 +85,7 @@ final class LocalProvisioning implements Provisioning {
                 Files.deleteIfExists(output);
             }
         } catch (IOException e) {
-            throw new FaultException(words.get(0) + " cannot be run for " + node + ": " + e.getMessage(), e);
+            throw new FaultException("cannot run " + words.get(0) + " for " + node + ": " + e.getMessage(), e);
         }
     }
 
@@ -95,7 +95,7 @@ final class LocalProvisioning implements Provisioning {
             Path to = Files.createDirectory(directories.seen(node).resolve(folder));
             Files.copy(file, to.resolve(name));
         } catch (IOException e) {
-            throw new FaultException("cannot give " + node + " the file " + name + ": " + e, e);
+            throw new FaultException("cannot copy " + name + " to " + node + ": " + e, e);
         }
     }
 
@@ -109,7 +109,8 @@ final class LocalProvisioning implements Provisioning {
             directories.replace(dead, folder);
             return true;
         } catch (IOException e) {
-            throw new FaultException("the data of " + dead + " cannot be replaced by that in " + folder + ": " + e, e);
+            throw new FaultException(
+                    "cannot replace the data of " + dead + " with the contents of " + folder + ": " + e, e);
         }
     }
 
@@ -117,7 +118,7 @@ final class LocalProvisioning implements Provisioning {
         try {
             process.getOutputStream().close();
             if (!process.waitFor(PROGRAM_SECONDS, TimeUnit.SECONDS)) {
-                throw new FaultException(what + " did not end within " + PROGRAM_SECONDS + " s");
+                throw new FaultException(what + " did not exit within " + PROGRAM_SECONDS + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -135,7 +136,7 @@ final class LocalProvisioning implements Provisioning {
 
     private void requireDead(Node node) {
         if (processes.state(node) != State.DEAD) {
-            throw new FaultException("the data of " + node + " must not be touched while it runs; kill it first");
+            throw new FaultException("cannot modify the data of " + node + " while it is running; kill it first");
         }
     }
 

@@ -22,13 +22,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The process of one node, which may end and be started again. Safe for several threads, one operation at a time. */
+/** The process of one node, across exits and restarts. Thread-safe; operations run one at a time. */
 final class NodeProcess {
-    /** In the command line of the shell that waits, but not in that of the program that replaces it. */
+    /** A marker in the command line of the launcher shell. It disappears when the shell execs the program. */
     private static final String WAITING = "schism-launch";
-    /** Waits for {@code go} before it becomes the program, so that nothing is left when the harness dies before the guard watches. */
+    /**
+     * Waits for {@code go} before the exec, so that no process leaks if the harness dies before the reaper knows the
+     * PID.
+     */
     private static final String SCRIPT = "read -r word && [ \"$word\" = go ] || exit 125; exec \"$@\"";
-    /** For a program with which nobody talks. */
+    /** The launcher script for programs that do not read stdin. */
     private static final String SILENT = SCRIPT + " </dev/null";
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -40,7 +43,7 @@ final class NodeProcess {
     private final ControlGroups groups;
     private final Path log;
     private volatile @Nullable Process process;
-    /** Stopped by {@link #pause}, and not only for a moment to take processor time away. */
+    /** Whether {@link #pause} stopped the process, as opposed to a brief stop for CPU throttling. */
     private volatile boolean paused;
 
     private volatile boolean throttled;
@@ -61,7 +64,7 @@ final class NodeProcess {
             return State.DEAD;
         }
         char letter = table.state(current.pid());
-        // Asked again, because the process could have ended and its identifier been reused in between.
+        // Check isAlive() again: the process may have exited in between, and its PID may have been reused.
         if (letter == ProcessTable.GONE || letter == 'Z' || !current.isAlive()) {
             return State.DEAD;
         }
@@ -75,9 +78,9 @@ final class NodeProcess {
     }
 
     /**
-     * Starts the program, unless it runs already.
+     * Starts the program, unless it is already running.
      *
-     * @param onExit runs on some thread when the process has ended
+     * @param onExit runs on an unspecified thread when the process exits
      */
     synchronized void start(Launch launch, Runnable onExit) {
         if (state() != State.DEAD) {
@@ -118,11 +121,14 @@ final class NodeProcess {
         Process current = started;
         await(10 * SECOND, () -> !current.isAlive() || isProgram(current.pid()));
         if (!current.isAlive()) {
-            throw new FaultException(node + " ended at once with status " + current.exitValue() + "; see " + log);
+            throw new FaultException(node + " exited immediately with status " + current.exitValue() + "; see " + log);
         }
     }
 
-    /** Whether the waiting shell has become the program. Its memory must not be touched before that, for example to change its clock. */
+    /**
+     * Returns whether the launcher shell has exec'd the program. Its memory, e.g. its vDSO, must not be patched
+     * earlier.
+     */
     private boolean isProgram(long pid) {
         String command = table.command(pid);
         return !command.isEmpty() && !command.contains(WAITING);
@@ -131,7 +137,7 @@ final class NodeProcess {
     private void requireProgram(String program) {
         if (SearchPath.named(program).isEmpty()) {
             throw new FaultException("program " + program + " of " + node + " is "
-                    + (program.contains(File.separator) ? "no executable file" : "not on PATH")
+                    + (program.contains(File.separator) ? "not an executable file" : "not on PATH")
                     + "; install it or give its full path");
         }
     }
@@ -150,11 +156,11 @@ final class NodeProcess {
             return;
         }
         paused = false;
-        // A node may be a script around the real program, which ends later than the script.
+        // A node may be a wrapper script whose program exits later than the script.
         List<ProcessHandle> others =
                 process == null ? List.of() : process.descendants().toList();
         signal("TERM");
-        // A stopped process acts on no signal but KILL and CONT.
+        // A stopped process handles only SIGKILL and SIGCONT.
         signal("CONT");
         groups.thaw(node);
         if (!endsWithin(5 * SECOND) || !await(5 * SECOND, () -> others.stream().noneMatch(ProcessHandle::isAlive))) {
@@ -182,14 +188,14 @@ final class NodeProcess {
         paused = false;
         signal("CONT");
         if (!await(5 * SECOND, () -> state() != State.PAUSED)) {
-            throw new FaultException(node + " did not run again after SIGCONT");
+            throw new FaultException(node + " did not resume after SIGCONT");
         }
     }
 
     /**
-     * Stops the process for a moment; {@link #state} does not call that paused.
+     * Stops the process for CPU throttling. {@link #state} does not report this as paused.
      *
-     * @return whether it did; not when it is dead or paused
+     * @return false if the process is dead or paused
      */
     synchronized boolean stopBriefly(Signals signals) {
         if (paused || state() == State.DEAD) {
@@ -200,14 +206,14 @@ final class NodeProcess {
         return true;
     }
 
-    /** Lets it run again for a moment, unless it is paused. */
+    /** Resumes a throttled process for one run period, unless it is paused. */
     synchronized void runBriefly(Signals signals) {
         if (throttled && !paused) {
             send(signals, "CONT");
         }
     }
 
-    /** Lets it run again; from now on {@link #state} calls it paused when it is stopped. */
+    /** Ends throttling. From now on, {@link #state} reports a stopped process as paused. */
     synchronized void endThrottling(Signals signals) {
         runBriefly(signals);
         OptionalLong pid = pid();
@@ -236,7 +242,7 @@ final class NodeProcess {
     private void awaitEnd(long nanos) {
         if (!endsWithin(nanos)) {
             throw new FaultException(
-                    node + " is still there " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s after SIGKILL");
+                    node + " is still alive " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s after SIGKILL");
         }
     }
 
@@ -246,11 +252,11 @@ final class NodeProcess {
             return current == null || current.waitFor(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while waiting for the end of " + node, e);
+            throw new FaultException("interrupted while waiting for " + node + " to exit", e);
         }
     }
 
-    /** Polls every millisecond: the operating system has no event for a process that has stopped. */
+    /** Polls every millisecond, because the JVM is not notified when a process stops. */
     private boolean await(long nanos, BooleanSupplier condition) {
         long deadline = System.nanoTime() + nanos;
         while (!condition.getAsBoolean()) {

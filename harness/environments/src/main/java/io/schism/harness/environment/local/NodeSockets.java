@@ -10,13 +10,16 @@ import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
-/** Tells connections of nodes apart by their processes, so that all nodes can be reached at one address each. Safe for several threads. */
+/**
+ * Finds the node that opened a connection by looking up the socket's owning process, so that each node needs only one
+ * address for all its peers. Thread-safe.
+ */
 final class NodeSockets implements Sockets {
     private final Supplier<Map<Node, Long>> processes;
     private final OpenSockets sockets = new OpenSockets();
     private final SocketQuery query = new SocketQuery();
 
-    /** {@code processes} tells which processes the nodes have now. */
+    /** Creates the lookup. {@code processes} returns the current PID of each running node. */
     NodeSockets(Supplier<Map<Node, Long>> processes) {
         this.processes = processes;
     }

@@ -13,15 +13,16 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The ports of one run on loopback. A node keeps its ports through all restarts.
+ * Allocates the loopback ports of one run. A node keeps its ports across restarts.
  *
- * <p>They are below the range from which Linux and macOS take ports for outgoing connections. Otherwise a client's connection could take the port of
- * a killed node, and the node could not start again. On Linux each port is also held by a socket that is bound but does not listen: connections are
- * refused, and the node can still listen there, because both sockets reuse the address. Other runs, which try without reuse, and the
- * kernel do not take the port. Other systems cannot share a port like this, and nothing is held there.
+ * <p>The ports are below the ephemeral range of Linux and macOS. Otherwise an outgoing client connection could take the
+ * port of a killed node and prevent its restart. On Linux each port is also reserved by a socket that is bound but not
+ * listening: connections are refused, and the node can still listen because both sockets set {@code SO_REUSEADDR}.
+ * Neither the kernel nor other runs, which probe without that option, take the port. Other operating systems cannot
+ * share a port this way, so nothing is reserved there.
  */
 final class Ports implements AutoCloseable {
-    /** Where everything of this environment listens. */
+    /** The address on which all nodes and proxies listen. */
     static final String HOST = "127.0.0.1";
 
     private static final int FIRST = 20_000;
@@ -41,17 +42,17 @@ final class Ports implements AutoCloseable {
         return new Ports(System.getProperty("os.name", "").equals("Linux"));
     }
 
-    /** Whether the ports stay ours while nothing listens there. */
+    /** Returns whether the ports stay reserved while nothing listens on them. */
     boolean holds() {
         return hold;
     }
 
-    /** An IPv4 address, whatever the JVM prefers: the nodes listen on one. */
+    /** Returns the IPv4 loopback address regardless of the JVM's preference, because the nodes listen on IPv4. */
     static InetSocketAddress loopback(int port) {
         try {
             return new InetSocketAddress(InetAddress.getByAddress(HOST, new byte[] {127, 0, 0, 1}), port);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("four bytes are an address", e);
+            throw new IllegalStateException("unreachable: 127.0.0.1 is a valid address", e);
         }
     }
 
@@ -64,7 +65,7 @@ final class Ports implements AutoCloseable {
             }
         }
         throw new EnvironmentException("no free port between " + FIRST + " and " + LAST + " on "
-                + loopback(0).getHostString() + " in " + TRIES + " tries; end other programs that listen there");
+                + loopback(0).getHostString() + " after " + TRIES + " attempts; stop other programs that listen there");
     }
 
     private boolean take(int port) {
@@ -88,7 +89,7 @@ final class Ports implements AutoCloseable {
         }
     }
 
-    /** Whether a process could listen there now. */
+    /** Returns whether a process could listen on the port now. */
     static boolean free(int port) {
         try (ServerSocketChannel probe = ServerSocketChannel.open()) {
             probe.setOption(StandardSocketOptions.SO_REUSEADDR, true);
@@ -105,7 +106,7 @@ final class Ports implements AutoCloseable {
             try {
                 holder.close();
             } catch (IOException e) {
-                // A socket that was never connected has nothing to lose.
+                // The socket was never connected, so a failed close loses nothing.
             }
         }
     }

@@ -16,12 +16,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Gives every node its directories, its ports and its entries in the proxy. Nodes can be added during the run. Safe for several threads. */
+/**
+ * Allocates the directories, ports and proxy routes of each node, including nodes added during the run. Thread-safe.
+ */
 final class Sites {
     /**
-     * Node 2 announces itself as 192.0.2.2, an address for documentation that can only be reached through the proxy. Names do not work: a member
-     * that joins etcd looks up the names of all others, which takes half a minute when they cannot be resolved. Loopback addresses do not work
-     * either: they are never dialled through a proxy.
+     * The prefix of advertised addresses. Node 2 advertises 192.0.2.2, a documentation address (RFC 5737) that is
+     * reachable only through the proxy. Host names do not work: a joining etcd member resolves the names of all other
+     * members, which takes 30 s if they do not resolve. Loopback addresses do not work either, because they always
+     * bypass HTTP proxies.
      */
     private static final String UNREACHABLE = "192.0.2.";
 
@@ -33,7 +36,10 @@ final class Sites {
     private final Map<String, LinkProxy.Peer> peers = new HashMap<>();
     private final Map<Node, InetSocketAddress> clientAddresses = new ConcurrentHashMap<>();
 
-    /** {@code peerPorts} are reached by plain TCP; {@code running} tells which processes the nodes have now. */
+    /**
+     * Creates the allocator. {@code peerPorts} is the number of plain TCP peer ports per node, and {@code running}
+     * returns the current PID of each running node.
+     */
     Sites(Directories directories, Ports ports, LinkProxy proxy, int peerPorts, Supplier<Map<Node, Long>> running) {
         this.directories = directories;
         this.ports = ports;
@@ -46,7 +52,7 @@ final class Sites {
         return nodes.stream().map(this::open).toList();
     }
 
-    /** Makes the site of one more node. */
+    /** Allocates the directories, ports and proxy routes of one node. */
     synchronized Site open(Node node) {
         directories.add(node);
         Site site = new Site(
@@ -67,7 +73,7 @@ final class Sites {
         } catch (UncheckedIOException e) {
             throw new EnvironmentException(
                     "cannot open a proxy port on " + Ports.HOST + " (" + e.getMessage()
-                            + "); start again, with other ports",
+                            + "); start a new run, which chooses other ports",
                     e);
         }
         return site;

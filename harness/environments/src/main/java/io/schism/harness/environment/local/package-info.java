@@ -1,7 +1,7 @@
 /**
- * Nodes as child processes on loopback: {@link io.schism.harness.environment.local.LocalEnvironment} needs a JDK and a shell, no root and no
- * containers. All traffic goes through {@link io.schism.harness.environment.local.proxy.LinkProxy}. A guard process kills the nodes when the
- * harness dies.
+ * Runs nodes as child processes on loopback. {@link io.schism.harness.environment.local.LocalEnvironment} needs only a
+ * JDK and a shell, without root or containers. All traffic passes through
+ * {@link io.schism.harness.environment.local.proxy.LinkProxy}. A reaper process kills the nodes if the harness dies.
  */
 @NullMarked
 package io.schism.harness.environment.local;

@@ -9,7 +9,10 @@ public final class JvmOptions {
     /** Allows libraries on the class path to load native code (JEP 472). */
     public static final String ALLOW_NATIVE_ACCESS = "--enable-native-access=ALL-UNNAMED";
 
-    /** Allows {@code sun.misc.Unsafe} (JEP 498). Uses the property because JDKs before 23 reject the option that sets it. */
+    /**
+     * Allows {@code sun.misc.Unsafe} (JEP 498). Uses the property because JDKs before 23 reject the option that sets
+     * it.
+     */
     public static final String ALLOW_UNSAFE = "-Dsun.misc.unsafe.memory.access=allow";
 
     private JvmOptions() {}

@@ -11,15 +11,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A helper process that reads orders from its standard input, a line each, and prints its answers. It ends when its input does: the kernel
- * closes that even when the harness is killed by {@code kill -9}. Used by one thread at a time.
+ * A helper process that reads one command per line from stdin and prints its responses. It exits when stdin closes,
+ * which the kernel guarantees even if the harness dies from {@code kill -9}. Not thread-safe.
  */
 public final class LineProcess {
     private final Process process;
     private final Writer orders;
     private final BufferedReader answers;
 
-    /** Starts it. */
+    /** Starts the process. */
     public LineProcess(ProcessBuilder builder) throws IOException {
         process = builder.start();
         orders = new OutputStreamWriter(process.getOutputStream(), StandardCharsets.UTF_8);
@@ -31,7 +31,7 @@ public final class LineProcess {
         orders.flush();
     }
 
-    /** Waits for the next line it prints; null when it has ended. */
+    /** Waits for the next output line. Returns null once the process has exited. */
     public @Nullable String receive() throws IOException {
         return answers.readLine();
     }
@@ -40,12 +40,12 @@ public final class LineProcess {
         return process.pid();
     }
 
-    /** Closes its input and waits for it to end; kills it when it has not ended in time. */
+    /** Closes stdin and waits for the process to exit. Kills it if the timeout expires. */
     public void end(Duration patience) {
         try {
             process.getOutputStream().close();
         } catch (IOException e) {
-            // It is gone already.
+            // The process has already exited.
         }
         try {
             if (!process.waitFor(patience.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -57,7 +57,7 @@ public final class LineProcess {
         }
     }
 
-    /** Ends it by SIGTERM without waiting. */
+    /** Sends SIGTERM without waiting for the exit. */
     public void terminate() {
         process.destroy();
     }

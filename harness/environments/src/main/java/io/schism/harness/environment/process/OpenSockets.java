@@ -7,11 +7,11 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Which process has a socket, as Linux shows it under {@code /proc}. Stateless. */
+/** Finds the process that owns a socket, using {@code /proc} on Linux. Stateless. */
 public final class OpenSockets {
     private static final Path PROC = Path.of("/proc");
 
-    /** Whether a process has the socket with this inode open. */
+    /** Returns whether the process has the socket with the given inode open. */
     public boolean holds(long pid, long inode) {
         String link = "socket:[" + inode + "]";
         try (DirectoryStream<Path> files = Files.newDirectoryStream(PROC.resolve(pid + "/fd"))) {
@@ -22,11 +22,11 @@ public final class OpenSockets {
             }
             return false;
         } catch (IOException | DirectoryIteratorException e) {
-            return false; // the process has ended
+            return false; // the process has exited
         }
     }
 
-    /** Whether a process that this one has started has it open, or one that such a process has started. */
+    /** Returns whether any descendant of the process has the socket with the given inode open. */
     public boolean childHolds(long pid, long inode) {
         try (DirectoryStream<Path> threads = Files.newDirectoryStream(PROC.resolve(pid + "/task"))) {
             for (Path thread : threads) {
@@ -41,7 +41,7 @@ public final class OpenSockets {
             }
             return false;
         } catch (IOException | DirectoryIteratorException e) {
-            return false; // the process or its thread has ended
+            return false; // the process or its thread has exited
         }
     }
 
@@ -49,7 +49,7 @@ public final class OpenSockets {
         try {
             return Files.readSymbolicLink(file).toString().equals(link);
         } catch (IOException e) {
-            return false; // closed meanwhile
+            return false; // the descriptor was just closed
         }
     }
 }

@@ -8,26 +8,26 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** What the operating system says about processes. Safe for several threads. */
+/** Queries the operating system for the state of processes. Thread-safe. */
 public interface ProcessTable {
-    /** The answer for a process that is not there. */
+    /** The state of a process that does not exist. */
     char GONE = 'X';
 
     /**
-     * The letter of its state, as {@code ps} shows it: {@code R}, {@code S}, … Answers {@code T} only when all threads have stopped, {@code Z} only
-     * when all threads have ended, and {@link #GONE} when there is no such process.
+     * Returns the state letter that {@code ps} shows, such as {@code R} or {@code S}. Returns {@code T} only if all
+     * threads have stopped, {@code Z} only if all threads have exited, and {@link #GONE} if the process does not exist.
      */
     char state(long pid);
 
-    /** Its command line; empty when there is no such process, and for the moment in which it becomes another program. */
+    /** Returns the command line. It is empty if the process does not exist, and briefly during an exec. */
     String command(long pid);
 
-    /** The one of this machine: {@code /proc}, or what {@code ps} prints. */
+    /** Returns the process table of this machine, backed by {@code /proc} if available and by {@code ps} otherwise. */
     static ProcessTable ofThisMachine() {
         return Files.isReadable(Path.of("/proc/self/stat")) ? new Proc() : new Ps();
     }
 
-    /** Linux. */
+    /** The implementation for Linux. */
     final class Proc implements ProcessTable {
         private final Path root;
 
@@ -47,8 +47,8 @@ public interface ProcessTable {
         }
 
         /**
-         * The state of a process is that of its first thread, but a signal stops or ends threads one after the other. The last thread of a process
-         * that ends still holds its ports and files.
+         * Checks every thread. The kernel reports the main thread's state for the process, but a signal stops or kills
+         * threads one at a time, and the last thread of an exiting process still holds its ports and files.
          */
         private static char ofAllThreads(Path process, char main) {
             try (DirectoryStream<Path> threads = Files.newDirectoryStream(process.resolve("task"))) {
@@ -77,7 +77,7 @@ public interface ProcessTable {
 
         @Override
         public String command(long pid) {
-            // ProcessHandle.info() gives up on command lines of more than a page, such as those with a class path.
+            // ProcessHandle.info() fails on command lines longer than a page, such as those with a class path.
             try {
                 return Files.readString(root.resolve(pid + "/cmdline"), StandardCharsets.ISO_8859_1);
             } catch (IOException e) {
@@ -86,7 +86,7 @@ public interface ProcessTable {
         }
     }
 
-    /** Other systems of the Unix family. */
+    /** The implementation for other Unix systems. */
     final class Ps implements ProcessTable {
         @Override
         public char state(long pid) {

@@ -14,24 +14,24 @@ public final class SearchPath {
 
     private SearchPath() {}
 
-    /** The first program of this name on the PATH. */
+    /** Returns the first executable with the given name on the PATH. */
     public static Optional<Path> find(String program) {
         return find(program, Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)));
     }
 
-    /** The same, also in the folders for administrators, which are not on the PATH of everybody. */
+    /** Searches the PATH and then the system directories, such as {@code /usr/sbin}, which some users' PATH lacks. */
     public static Optional<Path> findAnywhere(String program) {
         return find(program).or(() -> find(program, FURTHER_FOLDERS.stream()));
     }
 
-    /** The program that a user has named: by a path, or by a name on the PATH. */
+    /** Resolves a program that the user specified either as a path or as a name on the PATH. */
     public static Optional<Path> named(String program) {
         return program.contains(File.separator)
                 ? Optional.of(Path.of(program)).filter(file -> Files.isExecutable(file) && !Files.isDirectory(file))
                 : find(program);
     }
 
-    /** The first program of this name in these folders. */
+    /** Returns the first executable with the given name in the given directories. */
     public static Optional<Path> find(String program, Stream<String> folders) {
         return folders.map(folder -> Path.of(folder.isEmpty() ? "." : folder, program))
                 .filter(file -> Files.isExecutable(file) && !Files.isDirectory(file))

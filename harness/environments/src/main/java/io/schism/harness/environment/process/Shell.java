@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Starts scripts in a session of their own, where the machine has {@code setsid} or {@code perl}. Otherwise Ctrl-C in the terminal would also end
- * the nodes, and the harness still has to heal faults and to read from them. Immutable.
+ * Starts each script in a new session, if {@code setsid} or {@code perl} is available. Otherwise Ctrl-C in the terminal
+ * would also kill the nodes, while the harness still needs them to heal faults and run the final reads. Immutable.
  */
 public final class Shell {
     private static final long SIGNAL_SECONDS = 10;
@@ -30,22 +30,22 @@ public final class Shell {
         return new Shell(List.of("setsid"));
     }
 
-    /** For macOS, which has no setsid. */
+    /** Returns a shell that uses Perl to create sessions, for macOS, which has no {@code setsid} command. */
     static Shell withPerl() {
         return new Shell(List.of("perl", "-e", "use POSIX; POSIX::setsid(); exec @ARGV or exit 127;"));
     }
 
-    /** In our own session, where there is no other way. */
+    /** Returns a fallback shell that starts scripts in the harness's own session. */
     static Shell plain() {
         return new Shell(List.of());
     }
 
-    /** Whether a process started here leads a process group of its own. */
+    /** Returns whether each started process leads its own process group. */
     public boolean groups() {
         return !session.isEmpty();
     }
 
-    /** A process that runs the script with these arguments; the first is its name ({@code $0}). */
+    /** Returns a builder that runs the script. The first argument becomes the script's name ({@code $0}). */
     public ProcessBuilder prepare(String script, List<String> arguments) {
         List<String> command = new ArrayList<>(session);
         command.addAll(List.of("sh", "-c", script));
@@ -53,15 +53,15 @@ public final class Shell {
         return new ProcessBuilder(command);
     }
 
-    /** Sends a signal to the process and, where it leads a group, to the whole group: a node may be a script around the real program. */
+    /** Signals the process, or its whole process group if it leads one, because a node may be a wrapper script. */
     public void signal(String name, long pid) throws IOException {
-        // No "--" before the number: the shells of Debian and BusyBox do not accept it.
+        // Omit "--" before the PID, because the Debian and BusyBox shells reject it.
         String target =
                 groups() ? "kill -" + name + " -" + pid + " || kill -" + name + " " + pid : "kill -" + name + " " + pid;
         var unused = Subprocess.run(Duration.ofSeconds(SIGNAL_SECONDS), "sh", "-c", target);
     }
 
-    /** Removes the variables that name a proxy: the node's traffic has to go through ours. */
+    /** Removes the proxy variables from an environment, because node traffic must use Schism's proxy. */
     public static void withoutProxies(Map<String, String> environment) {
         environment
                 .keySet()

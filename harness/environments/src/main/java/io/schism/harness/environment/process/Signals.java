@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * Sends signals through one shell that stays open: starting a process for each signal would take more processor time than a node that is being
- * slowed down. Safe for several threads; a signal is sent when the call returns.
+ * Sends signals through one long-lived shell. Forking a process per signal would use more CPU than the node that is
+ * being throttled. Thread-safe; the signal has been sent when the call returns.
  */
 public final class Signals implements AutoCloseable {
     private static final String TO_GROUP =
@@ -16,9 +16,9 @@ public final class Signals implements AutoCloseable {
     private final LineProcess process;
 
     /**
-     * Opens the shell.
+     * Starts the shell.
      *
-     * @throws FaultException when there is none
+     * @throws FaultException if the shell cannot be started
      */
     public Signals(Shell shell) {
         try {
@@ -30,17 +30,17 @@ public final class Signals implements AutoCloseable {
     }
 
     /**
-     * Sends {@code STOP}, {@code CONT}, … to a process, and to its group where it leads one.
+     * Sends a signal such as {@code STOP} or {@code CONT} to a process, or to its process group if it leads one.
      *
-     * @return whether it was sent; not when the process is gone or we may not signal it
-     * @throws FaultException when the shell has ended
+     * @return false if the process does not exist or permission is denied
+     * @throws FaultException if the shell has exited
      */
     public synchronized boolean send(String name, long pid) {
         try {
             process.send(name + " " + pid);
             String status = process.receive();
             if (status == null) {
-                throw new FaultException("the shell that sends signals has ended");
+                throw new FaultException("the shell that sends signals has exited");
             }
             return status.equals("0");
         } catch (IOException e) {

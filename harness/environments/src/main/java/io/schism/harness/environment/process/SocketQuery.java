@@ -7,8 +7,9 @@ import java.util.OptionalLong;
 import jnr.ffi.LibraryLoader;
 
 /**
- * Asks the kernel of Linux for one TCP socket, see {@code linux/inet_diag.h}. Unlike a look at {@code /proc/net/tcp} that takes no longer where there are
- * thousands of sockets. Safe for several threads. Making the first one takes long.
+ * Looks up a single TCP socket through Linux's sock_diag interface; see {@code linux/inet_diag.h}. Unlike scanning
+ * {@code /proc/net/tcp}, a lookup stays fast with thousands of sockets. Thread-safe. Creating the first instance is
+ * slow.
  */
 public final class SocketQuery {
     private static final int AF_INET = 2;
@@ -29,7 +30,9 @@ public final class SocketQuery {
     private final byte[] answer = new byte[512];
     private final int netlink = calls.socket(AF_NETLINK, SOCK_RAW_CLOSED_ON_EXEC, NETLINK_SOCK_DIAG);
 
-    /** The inode of the socket of loopback that is connected from one port to the other; empty when there is none. */
+    /**
+     * Returns the inode of the loopback socket connected from port {@code from} to port {@code to}, if there is one.
+     */
     public OptionalLong inode(int from, int to) {
         return asked(request(from, LOOPBACK, to)).stream()
                 .mapToLong(socket -> Integer.toUnsignedLong(socket.getInt(INODE)))
@@ -37,14 +40,14 @@ public final class SocketQuery {
                 .findFirst();
     }
 
-    /** Whether somebody listens at this port of loopback. */
+    /** Returns whether any process listens on the given loopback port. */
     public boolean listens(int port) {
         return asked(request(port, new byte[LOOPBACK.length], 0))
                 .filter(socket -> socket.get(STATE) == LISTENING)
                 .isPresent();
     }
 
-    /** The kernel's answer when there is such a socket, as a copy. */
+    /** Returns a copy of the kernel's response, or empty if there is no such socket. */
     private synchronized Optional<ByteBuffer> asked(byte[] request) {
         if (netlink < 0 || calls.send(netlink, request, request.length, 0) < 0) {
             return Optional.empty();
@@ -61,7 +64,7 @@ public final class SocketQuery {
         message.putInt(message.capacity())
                 .putShort(SOCK_DIAG_BY_FAMILY)
                 .putShort(REQUEST)
-                .putLong(0); // sequence and sender: there is one question at a time
+                .putLong(0); // sequence and sender: only one request is in flight
         message.put((byte) AF_INET).put(TCP).putShort((short) 0).putInt(-1); // in all states
         message.order(ByteOrder.BIG_ENDIAN).putShort((short) port).putShort((short) remotePort);
         message.put(LOOPBACK).position(message.position() + 12);
@@ -70,7 +73,7 @@ public final class SocketQuery {
         return message.array();
     }
 
-    /** Functions of the C library, as it names them; negative results are failures. Public because jnr-ffi implements it. */
+    /** The libc functions used here. A negative result means failure. Public because jnr-ffi implements it. */
     public interface SystemCalls {
         int socket(int domain, int type, int protocol);
 

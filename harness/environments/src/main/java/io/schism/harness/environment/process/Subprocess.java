@@ -44,7 +44,7 @@ public final class Subprocess {
      * wait, so that cleanup commands complete; the interrupt status is preserved.
      *
      * @throws TimedOutException if the timeout expires; the program and its descendants are killed
-     * @throws IOException if it cannot be started or its output cannot be read
+     * @throws IOException if the program cannot be started or its output cannot be read
      */
     public static Result run(Duration timeout, ProcessBuilder builder) throws IOException {
         Process process = builder.start();

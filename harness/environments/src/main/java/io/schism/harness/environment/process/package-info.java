@@ -1,8 +1,8 @@
 /**
- * Processes of this machine: {@link io.schism.harness.environment.process.Shell} starts scripts apart from our terminal,
- * {@link io.schism.harness.environment.process.Signals} sends signals without a new process for each,
- * {@link io.schism.harness.environment.process.ProcessTable} tells the state of processes, and
- * {@link io.schism.harness.environment.process.LineProcess} is a helper process that ends when the harness does.
+ * Starts, signals and inspects local processes. {@link io.schism.harness.environment.process.Shell} starts scripts
+ * detached from the terminal, {@link io.schism.harness.environment.process.Signals} sends signals without forking,
+ * {@link io.schism.harness.environment.process.ProcessTable} reports process states, and
+ * {@link io.schism.harness.environment.process.LineProcess} runs a helper process that exits with the harness.
  */
 @NullMarked
 package io.schism.harness.environment.process;

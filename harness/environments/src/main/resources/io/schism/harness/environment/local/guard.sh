@@ -1,8 +1,8 @@
-# Kills the node processes of one run when the harness is gone, which it notices by the end of its standard input.
-# "+ PID" and "- PID" begin and end watching a process. Its start time is remembered, because the PID may be reused.
-# "@ DIRECTORY" names a control group to remove, with the nodes' groups under it and the processes in them.
+# Kills the node processes of one run when stdin closes, which happens when the harness exits.
+# "+ PID" and "- PID" register and unregister a process. Its start time is recorded, because the PID may be reused.
+# "@ DIRECTORY" registers a cgroup to remove, along with its child cgroups and their processes.
 trap '' INT HUP TERM QUIT TSTP
-birth() {
+start_time() {
   if [ -r "/proc/$1/stat" ]; then
     { read -r line < "/proc/$1/stat"; } 2>/dev/null || return
     set -- ${line##*) }
@@ -26,13 +26,13 @@ while read -r verb what; do
   done
   watched=$rest
   if [ "$verb" = '+' ]; then
-    watched="$watched $what/$(birth "$what")"
+    watched="$watched $what/$(start_time "$what")"
     echo "$what"
   fi
 done
 for entry in $watched; do
   pid=${entry%%/*}
-  if [ "$(birth "$pid")" = "${entry#*/}" ]; then
+  if [ "$(start_time "$pid")" = "${entry#*/}" ]; then
     kill -KILL "-$pid" 2>/dev/null
     kill -KILL "$pid" 2>/dev/null
   fi

@@ -7,15 +7,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A harness of its own JVM, to be killed: starts three nodes, stops the second, restarts the third, prints their numbers, waits for ever. With
- * the second argument {@code frozen} the first is frozen.
+ * A harness in its own JVM, for tests to kill. Starts three nodes, pauses n2, restarts n3, prints their PIDs and blocks
+ * forever. If the second argument is {@code frozen}, it also freezes n1.
  */
 final class DoomedHarness {
     private DoomedHarness() {}
 
     public static void main(String[] arguments) throws InterruptedException {
         LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(3, Path.of(arguments[0])));
-        // A grandchild, too: the program may be a script around the real one.
+        // Each node also has a child process, because a node may be a wrapper script.
         boolean frozen = arguments.length > 1 && arguments[1].equals("frozen");
         if (frozen) {
             environment.prepare(Set.of(Control.FREEZER));

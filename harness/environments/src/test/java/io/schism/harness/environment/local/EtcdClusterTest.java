@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The environment under a real three-node etcd cluster. */
+/** Tests the local environment with a real three-node etcd cluster. */
 @Timeout(600)
 final class EtcdClusterTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -79,14 +79,13 @@ final class EtcdClusterTest {
 
     @Test
     void everyPeerConnectionGoesThroughTheProxy() throws IOException {
-        Assumptions.assumeTrue(
-                Files.isReadable(Path.of("/proc/net/tcp")), "there is no /proc/net/tcp to look connections up in");
+        Assumptions.assumeTrue(Files.isReadable(Path.of("/proc/net/tcp")), "requires /proc/net/tcp");
         awaitLeader();
         Set<Integer> peerPorts =
                 environment.sites().stream().map(site -> site.peerPort()).collect(Collectors.toSet());
         long own = ProcessHandle.current().pid();
 
-        // Whoever holds the dialling end of a connection to a peer port must be this process.
+        // Every connection to a peer port must originate from this process, which runs the proxy.
         Set<Long> diallers = Sockets.diallersOf(peerPorts);
 
         assertThat(diallers).containsExactly(own);
@@ -114,8 +113,7 @@ final class EtcdClusterTest {
 
         cut.close();
         awaitHealthy();
-        Await.until(
-                "the old leader reads what it missed", () -> etcd.reads(environment, leader, "during", "2", SECOND));
+        Await.until("the old leader catches up", () -> etcd.reads(environment, leader, "during", "2", SECOND));
     }
 
     @Test
@@ -125,13 +123,13 @@ final class EtcdClusterTest {
         Link link = new Link(leader, follower);
 
         try (Imposed cut = environment.network().impose(new LinkImpairment.Drop(), List.of(link));
-                // A delay of nothing does no harm and counts what passes.
+                // A zero delay is harmless and counts the bytes that pass.
                 Imposed tap = environment
                         .network()
                         .impose(new LinkImpairment.Delay(Duration.ZERO, Duration.ZERO, 0), List.of(link.reversed()))) {
             Await.until("bytes held towards the follower", () -> cut.affected() > 0);
             Await.until("bytes passing towards the leader", () -> tap.affected() > 0);
-            // Without heartbeats the follower campaigns; the cluster goes on with whoever wins.
+            // Without heartbeats the follower starts an election; either winner is fine.
             Await.until(
                     "a working leader",
                     () -> etcd.leader(environment, SECOND)
@@ -171,7 +169,7 @@ final class EtcdClusterTest {
         awaitHealthy();
 
         assertThat(environment.processes().pid(victim).orElseThrow()).isNotEqualTo(before);
-        Await.until("the old value", () -> etcd.reads(environment, victim, "kept", "1", SECOND));
+        Await.until("the value written before the kill", () -> etcd.reads(environment, victim, "kept", "1", SECOND));
     }
 
     @Test

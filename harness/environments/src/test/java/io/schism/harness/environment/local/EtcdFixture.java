@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Just enough of etcd, over its JSON gateway, to prove the environment with a real consensus system. */
+/** A minimal etcd launcher and JSON gateway client, for testing the environment with a real consensus system. */
 final class EtcdFixture implements Launcher {
     private static final Pattern MEMBER = Pattern.compile("\"member_id\":\"(\\d+)\"");
     private static final Pattern LEADER = Pattern.compile("\"leader\":\"(\\d+)\"");

@@ -34,7 +34,7 @@ final class GuardTest {
         doomed.harness.destroyForcibly().waitFor();
 
         Await.until("the nodes are dead", () -> doomed.nodes.stream().noneMatch(GuardTest::alive));
-        Await.until("the guard has ended, too", () -> !doomed.guard.isAlive());
+        Await.until("the reaper has exited", () -> !doomed.guard.isAlive());
     }
 
     @Test
@@ -46,7 +46,7 @@ final class GuardTest {
         doomed.harness.destroyForcibly().waitFor();
 
         Await.until("the nodes are dead", () -> doomed.nodes.stream().noneMatch(GuardTest::alive));
-        Await.until("the guard has ended, too", () -> !doomed.guard.isAlive());
+        Await.until("the reaper has exited", () -> !doomed.guard.isAlive());
         assertThat(LimitedNodesTest.groups(run)).isEmpty();
     }
 
@@ -55,12 +55,14 @@ final class GuardTest {
         Needs.controlGroups();
         Doomed doomed = doomed("frozen");
         List<String> spared = ControlGroupCleanup.ofThisMachine().remove(Optional.of(name()));
-        assertThat(spared).isNotEmpty().allMatch(line -> line.contains("its run is alive"));
+        assertThat(spared).isNotEmpty().allMatch(line -> line.contains("its run is still active"));
 
         doomed.guard.destroyForcibly();
-        Await.until("the guard is dead", () -> !doomed.guard.isAlive());
+        Await.until("the reaper is dead", () -> !doomed.guard.isAlive());
         doomed.harness.destroyForcibly().waitFor();
-        assertThat(alive(doomed.nodes.get(0))).as("nobody was there to end it").isTrue();
+        assertThat(alive(doomed.nodes.get(0)))
+                .as("no reaper was left to kill the node")
+                .isTrue();
 
         List<String> gone = ControlGroupCleanup.ofThisMachine().remove(Optional.of(name()));
 
@@ -73,7 +75,7 @@ final class GuardTest {
         return run.getFileName().toString();
     }
 
-    /** A harness with three nodes, each of two processes, and its guard. */
+    /** A harness with its reaper and three nodes of two processes each. */
     private record Doomed(Process harness, ProcessHandle guard, List<Long> nodes) {}
 
     private Doomed doomed(String kind) throws IOException {
@@ -118,7 +120,7 @@ final class GuardTest {
         assertThat(stranger.waitFor(60, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** A zombie counts as dead: its parent has only not asked for its status yet. */
+    /** Treats zombies as dead: they have exited, but their parent has not reaped them yet. */
     private static boolean alive(long pid) {
         char state = ProcessTable.ofThisMachine().state(pid);
         return state != 'X' && state != 'Z';

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of this machine, frozen, starved and held back by its own control groups. */
+/** Tests freezing, OOM kills and CPU throttling of local nodes with real cgroups. */
 @Timeout(600)
 final class LimitedNodesTest {
     private static final Node N1 = new Node("n1");
@@ -66,7 +66,7 @@ final class LimitedNodesTest {
         holds = new SharedProcesses(processes, environment.freezer());
     }
 
-    /** The control groups of the run in this directory that are there now. */
+    /** Returns the existing cgroups of the run in the given directory. */
     static List<Path> groups(Path run) throws IOException {
         String name = "schism-" + run.getFileName().toString().replaceAll("[^a-zA-Z0-9_-]", "-") + ".";
         return Leftovers.controlGroups(name);
@@ -82,12 +82,12 @@ final class LimitedNodesTest {
 
         Duration before = busy(N1);
         Duration other = busy(N2);
-        Await.until("the other works", () -> busy(N2).minus(other).toMillis() > 200);
+        Await.until("n2 uses CPU", () -> busy(N2).minus(other).toMillis() > 200);
         assertThat(busy(N1)).isEqualTo(before);
 
         freezer.thaw(N1);
         assertThat(freezer.frozen(N1)).isFalse();
-        Await.until("it goes on", () -> busy(N1).compareTo(before) > 0);
+        Await.until("n1 uses CPU again", () -> busy(N1).compareTo(before) > 0);
     }
 
     private Duration busy(Node node) {
@@ -123,7 +123,7 @@ final class LimitedNodesTest {
         assertThat(holds.frozen(N1)).isFalse();
 
         killed.close();
-        assertThat(holds.frozen(N1)).as("it came back and is frozen again").isTrue();
+        assertThat(holds.frozen(N1)).as("n1 is frozen again after its restart").isTrue();
         frozen.close();
         assertThat(holds.frozen(N1)).isFalse();
         assertThat(holds.state(N1)).isEqualTo(State.PAUSED);
@@ -136,22 +136,22 @@ final class LimitedNodesTest {
 
     @Test
     void theKernelKillsANodeForWantOfMemoryAndNotTheHarness() {
-        // The node never gives memory back, so that every limit is too small soon. If it did, the limit could end up at
-        // the
-        // most it ever uses, because the kernel takes seconds to refuse a limit.
+        // The node's memory use grows steadily, so every limit is soon exceeded. Otherwise the limit could settle at
+        // the node's peak use, because the kernel takes seconds to reject a limit.
         started(ScriptedSystem.shell("y=.; while [ ${#y} -lt 65536 ]; do y=$y$y; done;"
                 + " x=; while :; do x=$x$y; [ ${#x} -lt 60000000 ] || x=; done"));
 
         try (Squeezed squeezed = environment.memory().orElseThrow().squeeze(N1)) {
-            Await.until("it is dead", () -> processes.state(N1) == State.DEAD);
-            Await.until("the kernel says so", () -> squeezed.kills() == 1);
+            Await.until("n1 is dead", () -> processes.state(N1) == State.DEAD);
+            Await.until("the kernel counts an OOM kill", () -> squeezed.kills() == 1);
         }
         assertThat(processes.state(N2)).isEqualTo(State.RUNNING);
 
         processes.start(N1);
         long pid = processes.pid(N1).orElseThrow();
         Duration before = busy(N1);
-        Await.until("it lives on", () -> busy(N1).minus(before).toMillis() > 200);
+        Await.until(
+                "the restarted node keeps running", () -> busy(N1).minus(before).toMillis() > 200);
         assertThat(processes.pid(N1)).contains(pid);
     }
 
@@ -159,15 +159,15 @@ final class LimitedNodesTest {
     void holdsBackByTheKernelsQuotaAlsoAfterARestart() {
         started(BUSY);
         try (Limited limited = environment.cpu().orElseThrow().limit(N1, 0.05)) {
-            Await.until("it is held back", () -> limited.throttled() > 3);
+            Await.until("n1 is throttled", () -> limited.throttled() > 3);
             processes.kill(N1);
             processes.start(N1);
             long earlier = limited.throttled();
-            Await.until("it is held back again", () -> limited.throttled() > earlier + 3);
+            Await.until("n1 is throttled again", () -> limited.throttled() > earlier + 3);
             assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
         }
         Duration free = busy(N1);
-        Await.until("it goes on", () -> busy(N1).minus(free).toMillis() > 200);
+        Await.until("n1 uses CPU again", () -> busy(N1).minus(free).toMillis() > 200);
     }
 
     @Test

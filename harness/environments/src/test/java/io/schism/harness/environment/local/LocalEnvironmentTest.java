@@ -88,12 +88,12 @@ final class LocalEnvironmentTest {
         CpuControl cpu = environment.cpu().orElseThrow();
         try (Limited wide = cpu.limit(N1, 0.5);
                 Limited tight = cpu.limit(N1, 0.1)) {
-            Await.until("it is held back", () -> tight.throttled() > 5);
+            Await.until("n1 is throttled", () -> tight.throttled() > 5);
             Duration before = busy(processes);
             long start = System.nanoTime();
             long naps = tight.throttled();
-            Await.until("ten naps", () -> tight.throttled() > naps + 10);
-            // Awake for a twentieth of the time, and for what the scheduler of a busy machine adds.
+            Await.until("ten more throttled periods", () -> tight.throttled() > naps + 10);
+            // The node runs for 5% of the time, plus scheduling delays on a busy machine.
             assertThat(busy(processes).minus(before).toNanos()).isLessThan((System.nanoTime() - start) / 2);
             assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
             processes.pause(N1);
@@ -106,11 +106,11 @@ final class LocalEnvironmentTest {
             assertThat(wide.throttled()).isGreaterThanOrEqualTo(paused);
             processes.kill(N1);
             processes.start(N1);
-            Await.until("its next life is held back, too", () -> wide.throttled() > paused + 5);
+            Await.until("the restarted node is throttled", () -> wide.throttled() > paused + 5);
         }
         assertThat(processes.state(N1)).isEqualTo(State.RUNNING);
         Duration free = busy(processes);
-        Await.until("it goes on", () -> busy(processes).minus(free).toMillis() > 200);
+        Await.until("n1 uses CPU again", () -> busy(processes).minus(free).toMillis() > 200);
     }
 
     private static Duration busy(ProcessControl processes) {
@@ -199,8 +199,7 @@ final class LocalEnvironmentTest {
 
     @Test
     void twentyRunsInARowLeaveNothing() throws IOException {
-        Assumptions.assumeTrue(
-                Files.isDirectory(Path.of("/proc/self/fd")), "there is no /proc to count descriptors in");
+        Assumptions.assumeTrue(Files.isDirectory(Path.of("/proc/self/fd")), "requires /proc to count file descriptors");
         started(SLEEPER);
         environment.close();
         long descriptors = entries(Path.of("/proc/self/fd"));
@@ -210,7 +209,7 @@ final class LocalEnvironmentTest {
             environment.close();
         }
         assertThat(ProcessHandle.current().children()).isEmpty();
-        // The JVM keeps a few reapers and compilers of its own; a leak would be of twenty at least.
+        // The JVM keeps a few process reaper and compiler threads. A leak would add at least 20.
         assertThat(entries(Path.of("/proc/self/fd"))).isLessThan(descriptors + 20);
         assertThat(entries(Path.of("/proc/self/task"))).isLessThan(threads + 20);
     }
@@ -233,7 +232,7 @@ final class LocalEnvironmentTest {
         ProcessControl processes = started(SLEEPER);
         processes.kill(N1);
 
-        // By the kernel on Linux; elsewhere by a reset after the connect.
+        // On Linux the kernel refuses the connection. Elsewhere the proxy resets it after the connect.
         if (Ports.ofThisMachine().holds()) {
             assertThatThrownBy(() -> new Socket(
                                     "127.0.0.1", environment.clientAddress(N1).getPort())
@@ -277,7 +276,7 @@ final class LocalEnvironmentTest {
         environment.close();
         assertThatThrownBy(() -> started(new ScriptedSystem(site -> List.of("/nowhere/etcd"))))
                 .isInstanceOf(EnvironmentException.class)
-                .hasMessageContaining("/nowhere/etcd of n1 is no executable file");
+                .hasMessageContaining("/nowhere/etcd of n1 is not an executable file");
     }
 
     @Test

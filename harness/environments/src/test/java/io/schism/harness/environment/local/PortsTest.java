@@ -32,7 +32,7 @@ final class PortsTest {
 
     @Test
     void keepsOtherRunsAwayFromAPortWhoseNodeIsDead() throws IOException {
-        Assumptions.assumeTrue(Ports.ofThisMachine().holds(), "only Linux lets a port be held without listening");
+        Assumptions.assumeTrue(Ports.ofThisMachine().holds(), "only Linux can reserve a port without listening");
         try (Ports ports = Ports.ofThisMachine();
                 ServerSocket probe = new ServerSocket()) {
             int port = ports.next();

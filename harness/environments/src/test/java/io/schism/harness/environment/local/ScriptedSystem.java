@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A system whose nodes run whatever the test says. */
+/** A system whose nodes run a command that the test supplies. */
 record ScriptedSystem(Function<Site, List<String>> command) implements Launcher {
-    /** Nodes that run a shell script; {@code $0} is the name of the node. */
+    /** Returns a system whose nodes run a shell script, with the node name in {@code $0}. */
     static ScriptedSystem shell(String script) {
         return new ScriptedSystem(
                 site -> List.of("sh", "-c", script, site.node().name()));

@@ -8,13 +8,13 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Who is connected to whom, read from /proc (Linux). */
+/** Finds the processes that own TCP connections, using /proc on Linux. */
 final class Sockets {
     private static final String ESTABLISHED = "01";
 
     private Sockets() {}
 
-    /** The processes that hold the dialling end of an established connection to one of these local ports. */
+    /** Returns the PIDs that own the client end of an established connection to any of the given local ports. */
     static Set<Long> diallersOf(Collection<Integer> ports) throws IOException {
         Set<String> inodes = new HashSet<>();
         for (String table : new String[] {"/proc/net/tcp", "/proc/net/tcp6"}) {
@@ -46,7 +46,7 @@ final class Sockets {
                 }
             }
         } catch (IOException e) {
-            // It has ended, or belongs to somebody else, and then it is none of ours.
+            // The process has exited or belongs to another user, so it is not one of ours.
         }
         return false;
     }

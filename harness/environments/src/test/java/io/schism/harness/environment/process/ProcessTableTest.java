@@ -14,7 +14,7 @@ class ProcessTableTest {
     @TempDir
     Path proc;
 
-    /** Letters of the first thread, by which the process goes, and of the others. */
+    /** Each row has the state of the main thread, the state of another thread, and the expected process state. */
     @ParameterizedTest
     @CsvSource({"S, R, S", "T, T, T", "T, S, S", "t, T, T", "t, t, T", "Z, Z, Z", "Z, S, S", "Z, D, D"})
     void stoppedAndEndedIsOnlyAProcessAllOfWhoseThreadsAre(char first, char other, char expected) throws IOException {

@@ -55,7 +55,7 @@ final class ShellTest {
         shell.signal("STOP", process.pid());
         Await.until("stopped", () -> table.state(process.pid()) == 'T');
         if (shell.groups()) {
-            Await.until("its child, too", () -> table.state(child) == 'T');
+            Await.until("the child is stopped", () -> table.state(child) == 'T');
         }
         shell.signal("KILL", process.pid());
 

@@ -8,60 +8,60 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * One control group, in either version of the kernel's interface. It need not exist yet. Everything throws {@link IOException} when the kernel
- * refuses. Safe for several threads.
+ * A cgroup, v1 or v2, which need not exist yet. Methods throw {@link IOException} if the kernel rejects the request.
+ * Thread-safe.
  */
 interface ControlGroup {
     Kernel kernel();
 
     Path path();
 
-    /** Whether the group, which must exist, has this controller. */
+    /** Returns whether the group has the controller. The group must exist. */
     boolean has(Controller controller);
 
-    /** Gives the groups under it these controllers, where the kernel does not do so by itself. */
+    /** Enables the controllers for child groups, if the kernel does not do so automatically. */
     void passOn(Set<Controller> controllers) throws IOException;
 
-    /** Begins to freeze its processes; {@link #frozen} tells when they are. */
+    /** Starts freezing the group's processes. {@link #frozen} reports when that has completed. */
     void freeze() throws IOException;
 
     void thaw() throws IOException;
 
-    /** Whether the kernel says that it is frozen, which it also says of a group without processes. */
+    /** Returns whether the kernel reports the group as frozen. An empty group can be frozen too. */
     boolean frozen() throws IOException;
 
-    /** Limits the memory of its processes, swap included. */
+    /** Limits the group's memory, including swap. */
     void limitMemory(long bytes) throws IOException;
 
-    /** Removes that limit. */
+    /** Removes the memory limit. */
     void freeMemory() throws IOException;
 
-    /** Bytes that its processes use. */
+    /** Returns the group's memory use in bytes. */
     long memory() throws IOException;
 
-    /** How often the kernel has killed a process in it for want of memory. */
+    /** Returns the number of OOM kills in the group. */
     long kills() throws IOException;
 
-    /** Limits its processes to so many microseconds of processor time in each {@link CpuLimits#PERIOD}; empty removes the limit. */
+    /** Sets the CPU time per {@link CpuLimits#PERIOD}, in microseconds. An empty value removes the quota. */
     void quota(OptionalLong microseconds) throws IOException;
 
-    /** In how many periods the quota has held its processes back. */
+    /** Returns the number of periods in which the quota throttled the group. */
     default long throttled() throws IOException {
         return number(read("cpu.stat"), "nr_throttled");
     }
 
-    /** The processes in it that are visible from here. */
+    /** Returns the PIDs in the group that are visible in this PID namespace. */
     default List<Long> members() throws IOException {
         return read("cgroup.procs")
                 .lines()
                 .map(String::strip)
                 .filter(line -> !line.isEmpty())
                 .map(Long::valueOf)
-                .filter(pid -> pid > 0) // 0 is a process of another process namespace
+                .filter(pid -> pid > 0) // 0 is a process in another PID namespace
                 .toList();
     }
 
-    /** Moves a process into it. Whatever the process starts later is in it, too. */
+    /** Moves a process into the group. Processes that it starts later inherit the group. */
     default void admit(long pid) throws IOException {
         write("cgroup.procs", Long.toString(pid));
     }
@@ -78,7 +78,7 @@ interface ControlGroup {
         kernel().write(path().resolve(file), text);
     }
 
-    /** The number after a word in a file of lines such as {@code oom_kill 1}; 0 when the word is missing. */
+    /** Returns the value of a key in a file with lines such as {@code oom_kill 1}, or 0 if the key is missing. */
     private static long number(String lines, String word) {
         return lines.lines()
                 .map(line -> line.strip().split("\\s+", 2))
@@ -88,7 +88,7 @@ interface ControlGroup {
                 .orElse(0);
     }
 
-    /** Version 1: every controller has a hierarchy of its own. */
+    /** A cgroup v1 group. Each controller has its own hierarchy. */
     record V1(Kernel kernel, Path path) implements ControlGroup {
         private static final String UNLIMITED = "-1";
 
@@ -113,10 +113,13 @@ interface ControlGroup {
 
         @Override
         public boolean frozen() throws IOException {
-            return read("freezer.state").equals("FROZEN"); // FREEZING as long as one of its processes still runs
+            return read("freezer.state").equals("FROZEN"); // FREEZING while any process is still running
         }
 
-        /** The kernel refuses a limit to which it cannot bring the use down. The limit with swap must never be the smaller one. */
+        /**
+         * The kernel rejects a limit if it cannot reclaim enough memory. The memory+swap limit must never be below the
+         * memory limit, hence the order of the writes.
+         */
         @Override
         public void limitMemory(long bytes) throws IOException {
             write("memory.limit_in_bytes", Long.toString(bytes));
@@ -154,7 +157,7 @@ interface ControlGroup {
         }
     }
 
-    /** Version 2: one hierarchy for all, and a group has the controllers that the one above it passes on. */
+    /** A cgroup v2 group. There is a single hierarchy, and a group has the controllers that its parent enables. */
     record V2(Kernel kernel, Path path) implements ControlGroup {
         private static final String UNLIMITED = "max";
 
@@ -187,7 +190,10 @@ interface ControlGroup {
             return number(read("cgroup.events"), "frozen") == 1;
         }
 
-        /** The kernel accepts every limit and kills when it cannot bring the use down to it, the whole node where it has that option. */
+        /**
+         * The kernel accepts any limit and OOM-kills if it cannot reclaim enough memory. It kills the whole node if
+         * {@code memory.oom.group} is available.
+         */
         @Override
         public void limitMemory(long bytes) throws IOException {
             if (there("memory.oom.group")) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Removes the control groups that killed runs left on this machine, and kills the processes in them. Used by one thread. */
+/** Removes the cgroups that killed runs left on this machine, and kills their processes. Not thread-safe. */
 public final class ControlGroupCleanup {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final Duration BETWEEN = Duration.ofMillis(10);
@@ -32,10 +32,10 @@ public final class ControlGroupCleanup {
     }
 
     /**
-     * Removes the groups of runs whose harness is dead.
+     * Removes the cgroups of runs whose harness has died.
      *
-     * @param run only those of this run, or of all
-     * @return what was done, a line each: {@code "removed control group …"}
+     * @param run the run to clean up, or empty for all runs
+     * @return one line per action, such as {@code "removed control group …"}
      */
     public List<String> remove(Optional<String> run) {
         List<String> words = new ArrayList<>();
@@ -48,14 +48,15 @@ public final class ControlGroupCleanup {
                         continue;
                     }
                     if (alive.test(name)) {
-                        words.add("left control group " + group + " alone: its run is alive, process " + name.pid());
+                        words.add("skipped control group " + group + ": its run is still active (PID " + name.pid()
+                                + ")");
                         continue;
                     }
                     found.put(group, hierarchy);
                 }
             } catch (IOException e) {
-                words.add("control groups in " + hierarchy.mount() + " cannot be searched (" + e.getMessage()
-                        + "); be root");
+                words.add("cannot search for control groups in " + hierarchy.mount() + " (" + e.getMessage()
+                        + "); run as root");
             }
         }
         words.addAll(remove(kernel, found));
@@ -65,7 +66,7 @@ public final class ControlGroupCleanup {
         return words;
     }
 
-    /** All groups under this one, at any depth, that are named like ours. */
+    /** Returns all descendants of the group whose name has Schism's format. */
     private List<Path> search(Path group) throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path each : kernel.under(group)) {
@@ -79,11 +80,11 @@ public final class ControlGroupCleanup {
     }
 
     /**
-     * Removes groups of runs, with the nodes' groups under them, and kills what is in those. All hierarchies take turns: in version 1 a frozen
-     * process keeps its groups in all other hierarchies busy.
+     * Removes run groups and their node groups, killing all member processes. Retries across all hierarchies in turn,
+     * because in cgroup v1 a frozen process keeps its groups in the other hierarchies busy.
      *
-     * @param groups with the hierarchy each is in
-     * @return what is still there after ten seconds and what to do, a line each
+     * @param groups the run groups, each with its hierarchy
+     * @return one error message with a hint for each group that remains after ten seconds
      */
     static List<String> remove(Kernel kernel, Map<Path, Hierarchy> groups) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
@@ -105,12 +106,12 @@ public final class ControlGroupCleanup {
             kernel.remove(group);
             return true;
         } catch (IOException busy) {
-            left.add("control group " + group + " is still there (" + busy.getMessage() + "); run ./schism clean");
+            left.add("could not remove control group " + group + " (" + busy.getMessage() + "); run ./schism clean");
             return false;
         }
     }
 
-    /** Kills first and thaws then: a frozen process that was killed dies with the thaw, before it can do anything. */
+    /** Kills before thawing, so that a frozen process dies on thaw without running any more code. */
     private static void empty(ControlGroup group) throws IOException {
         group.members().forEach(group.kernel()::kill);
         if (group.has(Controller.FREEZER)) {

@@ -21,12 +21,13 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The control groups of one run: one for each node, under one for the run, in every hierarchy that is needed. Made before the nodes start;
- * a node's process is put into its groups before it becomes the program; closed when the nodes are dead. Refusals can be asked for at any time.
- * Where the machine has no control groups for us, faults fail and everything else does nothing. Safe for several threads.
+ * The cgroups of one run: in each required hierarchy, one group for the run with a child group per node. Create them
+ * before the nodes start, add each node's process before it execs the program, and close them after the nodes have
+ * stopped. Support can be queried at any time. If cgroups are unavailable, faults fail and all other methods do
+ * nothing. Thread-safe.
  */
 public final class ControlGroups implements AutoCloseable {
-    /** What is done with them; a run that needs none of these needs no groups. */
+    /** The controls that need cgroups. A run that uses none of them creates no groups. */
     public static final Set<Control<?>> CONTROLS = Set.of(Control.FREEZER, Control.PROCESSOR, Control.MEMORY);
 
     private final Kernel kernel;
@@ -41,7 +42,7 @@ public final class ControlGroups implements AutoCloseable {
         this.name = name;
     }
 
-    /** Those of this machine, for the run of that name. Nothing is made yet. */
+    /** Returns the local cgroups for the named run, without creating them. */
     public static ControlGroups ofThisMachine(String run) {
         Kernel kernel = new Kernel.OfThisMachine();
         return new ControlGroups(
@@ -51,15 +52,15 @@ public final class ControlGroups implements AutoCloseable {
     }
 
     /**
-     * Those of another machine.
+     * Returns the cgroups on another machine, without creating them.
      *
-     * @param name of the group of the run there
+     * @param name the name of the run's group on that machine
      */
     public static ControlGroups of(Kernel kernel, String name) {
         return new ControlGroups(kernel, Hierarchy.ofThisMachine(kernel), name);
     }
 
-    /** What this machine can do, found out once and only when needed: it takes a moment, and most runs do not need it. */
+    /** Probes the machine once, lazily: probing takes time, and most runs do not need it. */
     private synchronized ControllerProbe probe() {
         ControllerProbe known = probe;
         if (known == null) {
@@ -73,7 +74,7 @@ public final class ControlGroups implements AutoCloseable {
         return probe().refusal(controller);
     }
 
-    /** Which controllers are missing here, by the reason with its mend; none when all are there. */
+    /** Returns the names of the unavailable controllers, grouped by reason and hint. Empty if all are available. */
     public Map<String, List<String>> refusals() {
         Map<String, List<String>> refusals = new LinkedHashMap<>();
         for (Controller controller : Controller.values()) {
@@ -84,38 +85,38 @@ public final class ControlGroups implements AutoCloseable {
         return refusals;
     }
 
-    /** The directories that {@link #make} will make, for the guard, which removes them when the harness is killed. */
+    /** Returns the directories that {@link #make} will create, so that they can be registered with the reaper first. */
     public List<Path> places() {
         return probe().groups().stream().map(RunGroup::path).toList();
     }
 
     /**
-     * Makes the groups of the run. Nodes that start from now on get groups of their own under them.
+     * Creates the groups of the run. Nodes that start later get their own child groups.
      *
-     * @throws FaultException when the kernel refuses
+     * @throws FaultException if the kernel rejects the request
      */
     public synchronized void make() {
         List<RunGroup> groups = new ArrayList<>();
         for (RunGroup group : probe().groups()) {
             groups.add(group);
-            made = List.copyOf(groups); // before it is made, so that close() also removes what failed halfway
+            made = List.copyOf(groups); // record it first, so that close() also cleans up after a failure
             try {
                 kernel.make(group.path());
                 group.group().passOn(group.controllers());
             } catch (IOException e) {
-                throw new FaultException("no control groups can be made in " + group.path() + ": " + e.getMessage(), e);
+                throw new FaultException("cannot create control groups in " + group.path() + ": " + e.getMessage(), e);
             }
         }
     }
 
-    /** Puts the process of a node, which must not have started others yet, into its groups and thaws these. */
+    /** Moves a node's process into its groups and thaws them. The process must not have children yet. */
     public void admit(Node node, long pid) throws IOException {
         for (ControlGroup group : ready(node)) {
             group.admit(pid);
         }
     }
 
-    /** The directories of a node's groups, into which its process may go now. */
+    /** Creates and thaws the groups of a node, and returns their directories. */
     public List<Path> readyFor(Node node) throws IOException {
         return ready(node).stream().map(ControlGroup::path).toList();
     }
@@ -133,7 +134,7 @@ public final class ControlGroups implements AutoCloseable {
         return ready;
     }
 
-    /** Thaws a node if it is frozen. In version 1 a frozen process cannot even die. */
+    /** Thaws a node if it is frozen. In cgroup v1, a frozen process does not even die from SIGKILL. */
     public void thaw(Node node) {
         Optional<ControlGroup> group = group(node, Controller.FREEZER);
         if (group.isPresent()) {
@@ -145,7 +146,7 @@ public final class ControlGroups implements AutoCloseable {
         }
     }
 
-    /** Whether the node has a process and the kernel says that it is frozen. */
+    /** Returns whether the node has a process and the kernel reports it as frozen. */
     public boolean frozen(Node node) {
         Optional<ControlGroup> group = group(node, Controller.FREEZER);
         try {
@@ -153,14 +154,14 @@ public final class ControlGroups implements AutoCloseable {
                     && group.get().frozen()
                     && !group.get().members().isEmpty();
         } catch (IOException e) {
-            throw new FaultException("the kernel does not tell whether " + node + " is frozen: " + e.getMessage(), e);
+            throw new FaultException("cannot read the freezer state of " + node + ": " + e.getMessage(), e);
         }
     }
 
     /**
-     * The freezer.
+     * Returns the freezer control.
      *
-     * @param undisturbed does something with a node while nobody else signals or starts its process
+     * @param undisturbed runs an action while no other thread can signal or start the node's process
      */
     public FreezeControl freezer(BiConsumer<Node, Runnable> undisturbed) {
         return new GroupFreezing(this, undisturbed);
@@ -170,12 +171,12 @@ public final class ControlGroups implements AutoCloseable {
         return new GroupMemory(this);
     }
 
-    /** Whether {@link #quotas} work: the groups are made and have the controller. */
+    /** Returns whether {@link #quotas} are usable: the groups exist and have the cpu controller. */
     public boolean haveQuotas() {
         return made.stream().anyMatch(group -> group.controllers().contains(Controller.CPU));
     }
 
-    /** The scheduler's quotas on the groups of nodes. They outlive a restart of the node. */
+    /** Returns a throttle that sets CPU quotas on the nodes' groups. A quota survives a restart of the node. */
     public CpuLimits.Throttle quotas() {
         return new Quotas();
     }
@@ -195,7 +196,7 @@ public final class ControlGroups implements AutoCloseable {
                                         ? OptionalLong.of(CpuLimits.quota(cores.getAsDouble()))
                                         : OptionalLong.empty());
             } catch (IOException e) {
-                throw new FaultException("could not set the processor quota of " + node + ": " + e.getMessage(), e);
+                throw new FaultException("could not set the CPU quota of " + node + ": " + e.getMessage(), e);
             }
         }
 
@@ -204,17 +205,16 @@ public final class ControlGroups implements AutoCloseable {
             try {
                 return of(node, Controller.CPU).throttled();
             } catch (IOException e) {
-                throw new FaultException(
-                        "the kernel does not tell the processor time of " + node + ": " + e.getMessage(), e);
+                throw new FaultException("cannot read the CPU statistics of " + node + ": " + e.getMessage(), e);
             }
         }
     }
 
-    /** The group of a node that has this controller. */
+    /** Returns the node's group that has the given controller. */
     ControlGroup of(Node node, Controller controller) {
         return group(node, controller)
-                .orElseThrow(() -> new FaultException("there is no control group of " + node + " with the "
-                        + controller.word() + " controller; the run was not prepared for it"));
+                .orElseThrow(() -> new FaultException(node + " has no control group with the " + controller.word()
+                        + " controller; the run was not prepared for it"));
     }
 
     private Optional<ControlGroup> group(Node node, Controller controller) {
@@ -226,9 +226,9 @@ public final class ControlGroups implements AutoCloseable {
     }
 
     /**
-     * Kills what is still in the groups and removes them.
+     * Kills any remaining processes and removes the groups.
      *
-     * @throws FaultException when one cannot be removed
+     * @throws FaultException if a group cannot be removed
      */
     @Override
     public synchronized void close() {

@@ -1,6 +1,6 @@
 package io.schism.harness.environment.local.cgroup;
 
-/** A controller of the kernel's control groups, with the file by which a group shows that it has it. */
+/** A cgroup controller, with the file whose presence shows that a group has it. */
 enum Controller {
     FREEZER("freezer", "freezer.state", "cgroup.freeze"),
     MEMORY("memory", "memory.limit_in_bytes", "memory.max"),
@@ -16,7 +16,7 @@ enum Controller {
         this.fileInV2 = fileInV2;
     }
 
-    /** The kernel's name for it. In version 2 every group can freeze, without a controller. */
+    /** Returns the kernel's name for the controller. In cgroup v2, every group can freeze without a controller. */
     String word() {
         return word;
     }

@@ -12,12 +12,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out where this process may make control groups with which controllers, by making one for a moment. In each hierarchy it tries our own
- * group first and then those above it: in a part of version 2's hierarchy that was delegated to us, our own group holds processes and so
- * must not pass controllers on, but the one above it does. It changes no group of others. Used by one thread.
+ * Finds where this process may create cgroups, and with which controllers, by creating a temporary group. In each
+ * hierarchy it tries the process's own group first, then its ancestors: in a delegated cgroup v2 subtree, the own group
+ * contains processes and so cannot enable controllers for children, but its parent can. Never modifies existing groups.
+ * Not thread-safe.
  */
 final class ControllerProbe {
-    private static final String OR_CONTAINERS = "; or take --env docker";
+    private static final String OR_CONTAINERS = "; or use --env docker";
 
     private final Kernel kernel;
     private final String name;
@@ -30,16 +31,16 @@ final class ControllerProbe {
     }
 
     /**
-     * The group of a run in one hierarchy; those of its nodes are under it. It need not exist yet.
+     * The group of a run in one hierarchy, which is the parent of the nodes' groups. It need not exist yet.
      *
-     * @param controllers what it is used for in this hierarchy
+     * @param controllers the controllers that the run uses in this hierarchy
      */
     record RunGroup(Hierarchy hierarchy, ControlGroup group, Set<Controller> controllers) {
         RunGroup {
             controllers = Set.copyOf(controllers);
         }
 
-        /** The group of a node. */
+        /** Returns the group of a node. */
         ControlGroup of(String node) {
             return hierarchy.group(group.kernel(), group.path().resolve(node));
         }
@@ -49,32 +50,32 @@ final class ControllerProbe {
         }
     }
 
-    /** Tries it; {@code name} is that of the run's groups. */
+    /** Probes all hierarchies. {@code name} is the name of the run's groups. */
     static ControllerProbe of(Kernel kernel, List<Hierarchy> hierarchies, String name) {
         ControllerProbe probe = new ControllerProbe(kernel, name);
         hierarchies.forEach(probe::probe);
         return probe;
     }
 
-    /** The groups for the run, each once. */
+    /** Returns the distinct groups of the run. */
     List<RunGroup> groups() {
         return groups.values().stream().distinct().toList();
     }
 
-    /** The run's group that has this controller. */
+    /** Returns the run's group that has the given controller. */
     Optional<RunGroup> group(Controller controller) {
         return Optional.ofNullable(groups.get(controller));
     }
 
-    /** Why no group can have this controller and how to mend that, or empty when one can. */
+    /** Returns why the controller is unavailable, with a hint, or empty if it is available. */
     Optional<String> refusal(Controller controller) {
         if (groups.containsKey(controller)) {
             return Optional.empty();
         }
         String why = refusals.getOrDefault(
                 controller,
-                "it needs the kernel's control groups, and the " + controller.word()
-                        + " ones of this machine are not mounted (only Linux has them); mount them");
+                "control groups are required (Linux only), but the " + controller.word()
+                        + " controller is not mounted on this machine; mount it");
         return Optional.of(why + OR_CONTAINERS);
     }
 
@@ -117,7 +118,7 @@ final class ControllerProbe {
 
     private Set<Controller> tried(Hierarchy hierarchy, Path parent, Set<Controller> wanted) throws IOException {
         if (!kernel.writable(parent.resolve("cgroup.procs"))) {
-            throw new IOException("cgroup.procs is not ours to write");
+            throw new IOException("cgroup.procs is not writable");
         }
         ControlGroup trial = hierarchy.group(kernel, parent.resolve(name));
         kernel.make(trial.path());
@@ -132,20 +133,20 @@ final class ControllerProbe {
 
     private static String noGroup(Hierarchy hierarchy, @Nullable IOException refused) {
         String cause = refused == null ? "" : " (" + refused.getMessage() + ")";
-        return "it needs a control group, and none can be made under " + hierarchy.own() + cause + "; "
+        return "cannot create the required control group under " + hierarchy.own() + cause + "; "
                 + (hierarchy.version() == 2
-                        ? "be root, or start it as systemd-run --user --scope -p Delegate=yes ./schism …"
-                        : "be root, and in a container have " + hierarchy.mount() + " mounted for writing");
+                        ? "run as root, or use systemd-run --user --scope -p Delegate=yes ./schism …"
+                        : "run as root, and in a container mount " + hierarchy.mount() + " read-write");
     }
 
     private static String noController(Hierarchy hierarchy, Controller controller, Path best) {
         if (hierarchy.version() == 1) {
-            return "the kernel's " + controller.word() + " groups have no " + controller.fileInV1()
-                    + "; take a kernel that was built with it";
+            return "the kernel's " + controller.word() + " controller has no " + controller.fileInV1()
+                    + "; use a kernel that supports it";
         }
-        return "the control group " + best + " does not pass the " + controller.word()
-                + " controller on; as root: echo +" + controller.word() + " > "
+        return "the control group " + best + " does not enable the " + controller.word()
+                + " controller for its children; as root, run echo +" + controller.word() + " > "
                 + hierarchy.mount().resolve("cgroup.subtree_control")
-                + ", as another user start it as systemd-run --user --scope -p Delegate=yes ./schism …";
+                + "; otherwise use systemd-run --user --scope -p Delegate=yes ./schism …";
     }
 }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** Freezes nodes by the kernel's freezer. */
+/** Freezes nodes with the cgroup freezer. */
 final class GroupFreezing implements FreezeControl {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -44,7 +44,7 @@ final class GroupFreezing implements FreezeControl {
         });
     }
 
-    /** Orders it again and again: in version 1 a process that was started meanwhile is frozen only by the next order. */
+    /** Repeats the request until the group is frozen: in cgroup v1, a newly started process needs another request. */
     private static boolean frozen(ControlGroup group) throws IOException {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (!group.frozen()) {

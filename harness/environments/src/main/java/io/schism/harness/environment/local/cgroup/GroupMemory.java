@@ -8,8 +8,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Takes memory away from nodes by limits on their groups. Version 2 kills at once when the limit falls below what is used. Version 1 refuses
- * such a limit, so we lower it to the least that it accepts, and the next page the node asks for kills it. The kernel counts these kills.
+ * Triggers OOM kills by lowering the memory limit of a node's cgroup. Cgroup v2 kills as soon as the limit falls below
+ * current use. Cgroup v1 rejects such a limit, so the limit is lowered to the smallest accepted value and the node's
+ * next page allocation kills it. The kernel counts these kills.
  */
 final class GroupMemory implements MemoryControl {
     private static final long LEAST = 1L << 20;
@@ -30,20 +31,20 @@ final class GroupMemory implements MemoryControl {
         ControlGroup group = groups.of(node, Controller.MEMORY);
         try {
             long before = group.kills();
-            group.freeMemory(); // fails here if we may not change limits; later, a refused limit means something else
+            group.freeMemory(); // fails on missing permissions, which limited() would hide
             return MemorySqueeze.begin(node, new Limits(node, group, before));
         } catch (IOException e) {
             throw new FaultException("could not limit the memory of " + node + ": " + e.getMessage(), e);
         }
     }
 
-    /** Brings the limit down as far as the kernel lets it now. */
+    /** Lowers the limit as far as the kernel currently allows. */
     private static void tighten(ControlGroup group) throws IOException {
         if (limited(group, LEAST)) {
             return;
         }
         long used = Math.max(LEAST, group.memory());
-        if (limited(group, used)) { // otherwise its use has grown since; the next round tries again
+        if (limited(group, used)) { // otherwise memory use has grown; the next round retries
             MemorySqueeze.lower(LEAST, used, bytes -> limited(group, bytes));
         }
     }
@@ -53,11 +54,11 @@ final class GroupMemory implements MemoryControl {
             group.limitMemory(bytes);
             return true;
         } catch (IOException refused) {
-            return false; // the kernel could not bring the use down to it
+            return false; // the kernel could not reclaim enough memory
         }
     }
 
-    /** {@code before}: how often the kernel had killed in the group when this began. */
+    /** The limits of one group. {@code before} is its OOM kill count when the fault started. */
     private record Limits(Node node, ControlGroup group, long before) implements MemorySqueeze.Limits {
         @Override
         public void tighten() {
@@ -82,7 +83,7 @@ final class GroupMemory implements MemoryControl {
             try {
                 return group.kills() - before;
             } catch (IOException e) {
-                throw new FaultException("the kernel does not tell how " + node + " ended: " + e.getMessage(), e);
+                throw new FaultException("cannot read the OOM kill count of " + node + ": " + e.getMessage(), e);
             }
         }
 
@@ -91,7 +92,7 @@ final class GroupMemory implements MemoryControl {
             try {
                 group.freeMemory();
             } catch (IOException e) {
-                throw new FaultException("the memory of " + node + " could not be given back: " + e.getMessage(), e);
+                throw new FaultException("could not remove the memory limit of " + node + ": " + e.getMessage(), e);
             }
         }
     }

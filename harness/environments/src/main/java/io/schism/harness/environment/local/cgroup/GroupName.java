@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of the groups of one run: {@code schism-RUN.PID.BIRTH}. The process identifier of the harness and its start time, in ticks of the
- * kernel, tell whether it is still alive; the identifier alone may belong to another process by then.
+ * The name of a run's cgroups: {@code schism-RUN.PID.START_TIME}. The PID of the harness and its start time, in clock
+ * ticks, show whether the harness is still alive. The PID alone is not enough, because it may be reused.
  *
- * @param run letters, digits, {@code -} and {@code _}
+ * @param run the run name, limited to letters, digits, {@code -} and {@code _}
  */
 record GroupName(String run, long pid, long birth) {
     private static final Pattern FORM = Pattern.compile("schism-([\\w-]+)\\.(\\d+)\\.(\\d+)");
@@ -18,19 +18,19 @@ record GroupName(String run, long pid, long birth) {
     private static final int STATE_FIELD = 3;
     private static final int BIRTH_FIELD = 22;
 
-    /** The name for a run of this process. */
+    /** Returns the group name for a run of this process. */
     static GroupName of(String run, Kernel kernel) {
         long pid = ProcessHandle.current().pid();
         return new GroupName(plain(run), pid, birth(kernel, pid));
     }
 
-    /** The name of a run with only the characters that a group name may have. */
+    /** Reduces a run name to the characters and length that a group name allows. */
     static String plain(String run) {
         String plain = run.replaceAll("[^a-zA-Z0-9_-]", "-");
         return plain.isEmpty() ? "run" : plain.substring(0, Math.min(plain.length(), LONGEST));
     }
 
-    /** Parses the name of a directory; empty when it is not one of ours. */
+    /** Parses a directory name. Returns empty if it is not a Schism group. */
     static Optional<GroupName> parse(Path directory) {
         Matcher form = FORM.matcher(String.valueOf(directory.getFileName()));
         try {
@@ -43,12 +43,12 @@ record GroupName(String run, long pid, long birth) {
         }
     }
 
-    /** Whether the harness that made the group is alive. */
+    /** Returns whether the harness that created the group is alive. */
     boolean alive(Kernel kernel) {
         return birth(kernel, pid) == birth && birth != 0;
     }
 
-    /** The start time of a process; 0 when there is none. */
+    /** Returns the start time of a process, or 0 if it has exited. */
     private static long birth(Kernel kernel, long pid) {
         try {
             String stat = kernel.read(Path.of("/proc", Long.toString(pid), "stat"));

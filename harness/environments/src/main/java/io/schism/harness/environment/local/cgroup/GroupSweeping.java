@@ -4,16 +4,19 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
-/** Removes groups when the harness cannot: shell functions for the guards of machines. Stateless. */
+/** Loads the shell functions that reaper processes use to remove cgroups after the harness has died. Stateless. */
 public final class GroupSweeping {
     private GroupSweeping() {}
 
-    /** Defines {@code swept}, which removes the groups in {@code $groups}, a line each, and says whether all are gone. */
+    /**
+     * Returns a script that defines {@code swept}, which removes the cgroups in {@code $groups} (one per line) and
+     * succeeds if none remain.
+     */
     public static String functions() throws IOException {
         return text(GroupSweeping.class, "groups.sh");
     }
 
-    /** A script that lies beside this class. */
+    /** Reads a script from the resources of the given class's package. */
     public static String text(Class<?> beside, String name) throws IOException {
         try (InputStream in = beside.getResourceAsStream(name)) {
             if (in == null) {

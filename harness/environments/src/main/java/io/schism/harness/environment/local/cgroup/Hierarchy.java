@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A mounted hierarchy of control groups.
+ * A mounted cgroup hierarchy.
  *
- * @param version 1 or 2 of the kernel's interface
- * @param controllers those of a hierarchy of version 1; empty in version 2, where each group says what it has
- * @param mount the uppermost group that is visible from here
- * @param own the group this process is in, or the uppermost one when that is not visible
+ * @param version the cgroup version, 1 or 2
+ * @param controllers the controllers of a v1 hierarchy; empty for v2, where they vary by group
+ * @param mount the topmost group that this process can see
+ * @param own the group of this process, or {@code mount} if that group is not visible
  */
 record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
     private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
@@ -28,12 +28,12 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
         return version == 1 ? new ControlGroup.V1(kernel, path) : new ControlGroup.V2(kernel, path);
     }
 
-    /** Whether groups in it may have this controller. */
+    /** Returns whether groups in this hierarchy can have the controller. */
     boolean mayHave(Controller controller) {
         return version == 2 || controllers.contains(controller.word());
     }
 
-    /** Our own group and those above it, nearest first. */
+    /** Returns the group of this process and its ancestors, nearest first. */
     List<Path> fromOwnUpwards() {
         List<Path> groups = new ArrayList<>();
         for (Path group = own; group != null && group.startsWith(mount); group = group.getParent()) {
@@ -42,7 +42,7 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
         return groups;
     }
 
-    /** Those of this machine, version 1 first; none where the kernel has no control groups. */
+    /** Returns the hierarchies of this machine, v1 first. Empty if the kernel has no cgroups. */
     static List<Hierarchy> ofThisMachine(Kernel kernel) {
         try {
             return parse(kernel, kernel.read(MOUNTS), kernel.read(GROUPS));
@@ -51,7 +51,9 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
         }
     }
 
-    /** Parses {@code /proc/self/mountinfo} and {@code /proc/self/cgroup}; see {@code proc(5)} and {@code cgroups(7)}. */
+    /**
+     * Parses {@code /proc/self/mountinfo} and {@code /proc/self/cgroup}. See {@code proc(5)} and {@code cgroups(7)}.
+     */
     static List<Hierarchy> parse(Kernel kernel, String mounts, String groups) {
         List<Hierarchy> v1 = new ArrayList<>();
         List<Hierarchy> v2 = new ArrayList<>();
@@ -84,7 +86,10 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
         return v1;
     }
 
-    /** The path of our group, from lines like {@code 4:memory:/path} (version 1) and {@code 0::/path} (version 2, without a controller). */
+    /**
+     * Returns the path of this process's group from lines such as {@code 4:memory:/path} (v1) or {@code 0::/path} (v2,
+     * with an empty controller).
+     */
     private static String path(String groups, String controller) {
         return groups.lines()
                 .map(line -> line.split(":", 3))
@@ -95,7 +100,10 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
                 .orElse("/");
     }
 
-    /** A container may see only a part of the hierarchy, while the path of its own group begins at the top of the whole. */
+    /**
+     * Resolves the group of this process under the mount. A container may see only a subtree, while the group's path
+     * starts at the root of the whole hierarchy.
+     */
     private static Path own(Kernel kernel, Path mount, String root, String path) {
         String below = root.equals("/") || !(path + "/").startsWith(root + "/") ? path : path.substring(root.length());
         String relative =
@@ -104,7 +112,7 @@ record Hierarchy(int version, Set<String> controllers, Path mount, Path own) {
         return own.normalize().startsWith(mount) && kernel.there(own) ? own : mount;
     }
 
-    /** The kernel writes blanks as {@code \040}. */
+    /** Decodes the kernel's octal escapes, such as {@code \040} for a space. */
     private static String unescaped(String text) {
         return text.replace("\\040", " ")
                 .replace("\\011", "\t")

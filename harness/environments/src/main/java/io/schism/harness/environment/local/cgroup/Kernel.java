@@ -15,30 +15,30 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The kernel's interface to control groups, which are directories and files. Safe for several threads. */
+/** Access to the kernel's cgroup file system. Thread-safe. */
 public interface Kernel {
-    /** Whether there is a directory or file of that name. */
+    /** Returns whether the file or directory exists. */
     boolean there(Path path);
 
-    /** Whether we may write to it. */
+    /** Returns whether this process may write to the path. */
     boolean writable(Path path);
 
-    /** The content of a file, without the last line end. */
+    /** Returns the content of a file, without the trailing newline. */
     String read(Path file) throws IOException;
 
-    /** Writes to an existing file. Fails when the kernel refuses the value. */
+    /** Writes to an existing file. Fails if the kernel rejects the value. */
     void write(Path file, String text) throws IOException;
 
-    /** Makes a group; does nothing when it is there. */
+    /** Creates a group. Idempotent. */
     void make(Path group) throws IOException;
 
-    /** Removes a group, which must have neither processes nor groups in it; does nothing when it is gone. */
+    /** Removes a group, which must have no processes or child groups. Idempotent. */
     void remove(Path group) throws IOException;
 
-    /** The groups directly under this one; none when it is gone. */
+    /** Returns the direct children of a group, or an empty list if the group does not exist. */
     List<Path> under(Path group) throws IOException;
 
-    /** SIGKILL; does nothing when the process is gone. */
+    /** Sends SIGKILL. Does nothing if the process has exited. */
     void kill(long pid);
 
     /** The kernel of this machine. */
@@ -69,7 +69,7 @@ public interface Kernel {
         public void make(Path group) throws IOException {
             try {
                 Files.createDirectory(group);
-            } catch (FileAlreadyExistsException there) {
+            } catch (FileAlreadyExistsException e) {
                 return;
             }
         }

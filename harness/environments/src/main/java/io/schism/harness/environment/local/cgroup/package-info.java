@@ -1,7 +1,8 @@
 /**
- * The kernel's control groups, version 1 or 2, around the processes of local nodes:
- * {@link io.schism.harness.environment.local.cgroup.ControlGroups} are those of one run,
- * {@link io.schism.harness.environment.local.cgroup.ControlGroupCleanup} removes those that killed runs left.
+ * Runs the processes of local nodes in cgroups, v1 or v2.
+ * {@link io.schism.harness.environment.local.cgroup.ControlGroups} manages the groups of one run, and
+ * {@link io.schism.harness.environment.local.cgroup.ControlGroupCleanup} removes the groups that killed runs left
+ * behind.
  */
 @NullMarked
 package io.schism.harness.environment.local.cgroup;

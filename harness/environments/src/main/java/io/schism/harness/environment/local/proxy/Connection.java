@@ -9,9 +9,10 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A dialling party (near), the dialled one (far), and a pipe each way. The far side is dialled only when both links let a handshake through. Until
- * then the near side gets no answer, as if its SYN were lost, although the kernel has accepted the connection. When the far side refuses, the
- * near side is reset, and none of its bytes has been sent anywhere. Used on the loop only.
+ * A proxied TCP connection: the initiator (near), the target (far), and one pipe per direction. The proxy connects to
+ * the target only when both links would let a handshake through. Until then the initiator gets no response, as if its
+ * SYN were lost, although the kernel has accepted the connection. If the target refuses, the initiator is reset and
+ * none of its bytes have been forwarded. Confined to the event loop.
  */
 final class Connection {
     private final EventLoop loop;
@@ -30,7 +31,7 @@ final class Connection {
         this.outbound = new Pipe(this, loop, route.forward(), near);
     }
 
-    /** Begins to dial. */
+    /** Starts connecting to the target. */
     void start() {
         near.handler(this::nearReady);
         route.forward().join(this);
@@ -46,7 +47,7 @@ final class Connection {
         dial();
     }
 
-    /** The bytes that wait on this link; a connection that is not open yet counts as its SYN. */
+    /** Returns the number of bytes queued on the link. A pending connection attempt counts as one SYN. */
     long pendingOn(LinkState link) {
         if (inbound == null) {
             return LinkState.SYN_BYTES + (link == route.forward() ? outbound.held() : 0);
@@ -54,7 +55,7 @@ final class Connection {
         return link == route.forward() ? outbound.held() : inbound.held();
     }
 
-    /** An impairment on one of the links has ended. */
+    /** Resumes connecting or delivery after an impairment on either link has been healed. */
     void resume() {
         if (inbound == null) {
             dial();
@@ -66,7 +67,7 @@ final class Connection {
         }
     }
 
-    /** A delay of this link was taken away. */
+    /** Reschedules pending work after a delay on the link has been healed. */
     void hurry(LinkState link) {
         dialAt = null;
         if (link == route.forward()) {
@@ -123,7 +124,7 @@ final class Connection {
         if (key.isReadable()) {
             outbound.readable();
             if (inbound == null && outbound.ended()) {
-                // The dialling party has given up. If we dialled later, an old request would still arrive.
+                // The initiator has given up. Connecting later would deliver a stale request.
                 close();
             }
         }
@@ -155,7 +156,7 @@ final class Connection {
         }
     }
 
-    /** The destination of this pipe is gone. Its source learns that over the other direction. */
+    /** Handles the failure of a pipe's destination by sending its source a reset over the opposite pipe. */
     void broken(Pipe pipe) {
         if (closed || inbound == null) {
             return;
@@ -198,13 +199,13 @@ final class Connection {
     }
 
     /**
-     * Where a connection goes and over which links.
+     * The target of a connection and the links that it crosses.
      *
-     * @param forward the link from the dialling party to the dialled one
-     * @param backward the other direction
-     * @param target the real address of the dialled party
-     * @param first sent to the target before anything else, one byte a character
-     * @param greeting sent to the dialling party once the target has accepted, one byte a character
+     * @param forward the link from the initiator to the target
+     * @param backward the link from the target to the initiator
+     * @param target the real address of the target
+     * @param first sent to the target before any other data, as ISO-8859-1
+     * @param greeting sent to the initiator once the target has accepted, as ISO-8859-1
      */
     record Route(LinkState forward, LinkState backward, InetSocketAddress target, String first, String greeting) {
         Route(LinkState forward, LinkState backward, InetSocketAddress target) {

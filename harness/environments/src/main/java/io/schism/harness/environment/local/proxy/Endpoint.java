@@ -6,7 +6,7 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 
-/** One socket of a connection, and which events the loop waits for on it. Used on the loop only. */
+/** One socket of a connection, with its selector registration. Confined to the event loop. */
 final class Endpoint {
     private final SocketChannel channel;
     private final SelectionKey key;
@@ -14,7 +14,7 @@ final class Endpoint {
     Endpoint(SocketChannel channel, EventLoop loop, EventLoop.Handler handler) throws IOException {
         this.channel = channel;
         this.key = loop.register(channel, 0, handler);
-        // Otherwise small messages could wait up to 40 ms for more data.
+        // Without this, Nagle's algorithm could delay small messages by up to 40 ms.
         channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
     }
 
@@ -22,7 +22,7 @@ final class Endpoint {
         return channel;
     }
 
-    /** The port of the other side; 0 when the connection is gone. */
+    /** Returns the remote port, or 0 if the connection is closed. */
     int remotePort() {
         try {
             return channel.getRemoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
@@ -31,7 +31,7 @@ final class Endpoint {
         }
     }
 
-    /** Replaces the handler of its events. */
+    /** Replaces the event handler. */
     void handler(EventLoop.Handler handler) {
         key.attach(handler);
     }
@@ -47,17 +47,17 @@ final class Endpoint {
         }
     }
 
-    /** Closes it in order. */
+    /** Closes the socket gracefully. */
     void close() {
         EventLoop.closeQuietly(channel);
     }
 
-    /** Closes it with a reset. */
+    /** Closes the socket with a TCP reset. */
     void reset() {
         try {
             channel.setOption(StandardSocketOptions.SO_LINGER, 0);
         } catch (IOException e) {
-            // The socket is already closed or gone; closing it is all that is left.
+            // The socket is already closed or broken, so a plain close is enough.
         }
         close();
     }

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One selector, one thread, timers. All state of the proxy is used on this thread only, so an impairment begins on all its links at once, and nothing
- * needs a lock. Other threads get in by {@link #call}.
+ * A single-threaded selector loop with timers. All proxy state is confined to this thread, so it needs no locks and an
+ * impairment starts on all its links atomically. Other threads submit work with {@link #call}.
  */
 final class EventLoop implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -42,7 +42,7 @@ final class EventLoop implements AutoCloseable {
     private volatile boolean closed;
     private final AtomicReference<@Nullable InternalFailure> firstDefect = new AtomicReference<>();
 
-    /** Called when a channel is ready. */
+    /** A callback for a channel that is ready for I/O. */
     @FunctionalInterface
     interface Handler {
         void ready(SelectionKey key);
@@ -59,18 +59,18 @@ final class EventLoop implements AutoCloseable {
         thread.start();
     }
 
-    /** Runs the task on the loop and returns its result, or throws what it threw. */
+    /** Runs the task on the loop and returns its result, or rethrows its exception. */
     <T> T call(Supplier<T> task) {
         if (Thread.currentThread() == thread) {
             return task.get();
         }
-        CompletableFuture<T> answer = new CompletableFuture<>();
+        CompletableFuture<T> future = new CompletableFuture<>();
         tasks.add(() -> {
             try {
                 T result = task.get();
-                answers.add(() -> answer.complete(result));
+                answers.add(() -> future.complete(result));
             } catch (RuntimeException e) {
-                answers.add(() -> answer.completeExceptionally(e));
+                answers.add(() -> future.completeExceptionally(e));
             }
         });
         if (closed) {
@@ -78,21 +78,24 @@ final class EventLoop implements AutoCloseable {
         }
         selector.wakeup();
         try {
-            return answer.get(CALL_SECONDS, TimeUnit.SECONDS);
+            return future.get(CALL_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            throw new IllegalStateException("the proxy did not answer within " + CALL_SECONDS + " s", e);
+            throw new IllegalStateException("the proxy did not respond within " + CALL_SECONDS + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while waiting for the proxy", e);
         }
     }
 
-    /** Runs the task on the loop and waits for it, unless the loop is closed. What it throws is reported as a defect. */
+    /**
+     * Runs the task on the loop and waits for it, unless the loop is closed. Records an exception from the task as an
+     * internal failure.
+     */
     void callUnlessClosed(Runnable task) {
         try {
             call(() -> {
@@ -106,24 +109,30 @@ final class EventLoop implements AutoCloseable {
         }
     }
 
-    /** On the loop only: runs the task once {@link System#nanoTime()} has reached the time. Cannot be cancelled. */
+    /**
+     * Schedules the task for when {@link System#nanoTime()} reaches the given time. It cannot be cancelled. Call only
+     * on the loop.
+     */
     void at(long nanoTime, Runnable task) {
         timers.add(new Timer(nanoTime, timersMade++, task));
     }
 
-    /** On the loop only: a scratch buffer, empty, for use within one handler. */
+    /** Returns a cleared buffer that is valid until the current handler returns. Call only on the loop. */
     ByteBuffer scratch() {
         buffer.clear();
         return buffer;
     }
 
-    /** On the loop only. */
+    /** Registers a channel with the selector. Call only on the loop. */
     SelectionKey register(SelectableChannel channel, int operations, Handler handler) throws IOException {
         channel.configureBlocking(false);
         return channel.register(selector, operations, handler);
     }
 
-    /** On the loop only: closes a channel for certain before {@link #call} returns; the kernel keeps a registered one until the next select. */
+    /**
+     * Closes a channel and ensures that its socket is released before {@link #call} returns. A registered socket
+     * otherwise stays open until the next select. Call only on the loop.
+     */
     void closeNow(SelectableChannel channel) {
         closeQuietly(channel);
         closePending = true;
@@ -144,7 +153,7 @@ final class EventLoop implements AutoCloseable {
             runTimers();
             runTasks();
         }
-        // Callers from just before the end still wait for an answer.
+        // Complete the calls that were submitted just before the loop was closed.
         runTasks();
         for (SelectionKey key : selector.keys()) {
             closeQuietly(key.channel());
@@ -152,7 +161,10 @@ final class EventLoop implements AutoCloseable {
         closeQuietly(selector);
     }
 
-    /** As {@link Selector#select(java.util.function.Consumer, long)}, but a negative time does not wait. */
+    /**
+     * Selects like {@link Selector#select(java.util.function.Consumer, long)}, but does not block if {@code millis} is
+     * negative.
+     */
     private void select(long millis) {
         try {
             if (millis < 0) {
@@ -172,7 +184,7 @@ final class EventLoop implements AutoCloseable {
         answer();
     }
 
-    /** Lets callers go on once the kernel has carried out what their task did. */
+    /** Completes the pending calls, after releasing any sockets that their tasks closed. */
     private void answer() {
         if (closePending) {
             closePending = false;
@@ -190,12 +202,15 @@ final class EventLoop implements AutoCloseable {
         });
     }
 
-    /** An error in one connection must not stop the network of the whole cluster: that would look like a partition. */
+    /**
+     * Catches exceptions, because a failure in one connection must not stop all traffic. That would look like a
+     * partition.
+     */
     private void guarded(Runnable task) {
         try {
             task.run();
         } catch (CancelledKeyException e) {
-            // An earlier handler of the same round has closed the channel.
+            // An earlier handler in the same select round closed the channel.
         } catch (RuntimeException e) {
             report(e);
         }
@@ -209,7 +224,10 @@ final class EventLoop implements AutoCloseable {
         }
     }
 
-    /** Milliseconds for select: 0 waits for ever, -1 not at all. Rounded up, because rounding down would spin through the last millisecond. */
+    /**
+     * Returns the select timeout in milliseconds: 0 blocks indefinitely and -1 does not block. Rounds up to avoid
+     * spinning through the last millisecond.
+     */
     private long untilNextTimer() {
         Timer next = timers.peek();
         if (next == null) {
@@ -223,7 +241,7 @@ final class EventLoop implements AutoCloseable {
         try {
             closeable.close();
         } catch (Exception e) {
-            // AutoCloseable declares it; a socket that cannot be closed is already gone.
+            // A socket that fails to close is already unusable.
         }
     }
 

@@ -12,7 +12,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the head of a request to a forward proxy, which says where the connection goes, and then opens that connection. Used on the loop only.
+ * Reads the head of an HTTP forward proxy request and opens a connection to the target that it names. Confined to the
+ * event loop.
  */
 final class ForwardProxy {
     private static final int LIMIT = 32 * 1024;
@@ -71,7 +72,7 @@ final class ForwardProxy {
     private void route(RequestHead request, int length) {
         Route known = names.apply(request.authority());
         if (known == null) {
-            refuse("502 Bad Gateway", request.authority() + " is no node of this cluster");
+            refuse("502 Bad Gateway", request.authority() + " is not a node of this cluster");
             return;
         }
         String body = new String(head, length, count - length, StandardCharsets.ISO_8859_1);
@@ -88,14 +89,14 @@ final class ForwardProxy {
         String answer = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Type: text/plain\r\nContent-Length: "
                 + (reason.length() + 1) + "\r\n\r\n" + reason + "\n";
         try {
-            // A few hundred bytes fit into the empty buffer of a new socket.
+            // A few hundred bytes always fit into the empty send buffer of a new socket.
             near.channel().write(Connection.bytes(answer));
             near.channel().shutdownOutput();
         } catch (IOException e) {
             near.reset();
             return;
         }
-        // Closing with unread bytes would send a reset, and the answer might be lost.
+        // Closing with unread input would send a reset, which could discard the response.
         near.handler(this::drain);
     }
 
@@ -110,20 +111,21 @@ final class ForwardProxy {
     }
 
     /**
-     * The head of a request to an HTTP forward proxy (RFC 9112 § 3.2.2 and § 3.2.3): {@code CONNECT host:port} or an absolute-form request,
-     * which is rewritten to origin form. The rewritten request asks the origin to close the connection after its answer: clients reuse a connection to
-     * a proxy for all targets, so the next request on it could be for another node, over another link.
+     * The head of a request to an HTTP forward proxy (RFC 9112 § 3.2.2 and § 3.2.3): either {@code CONNECT host:port},
+     * or an absolute-form request, which is rewritten to origin form. The rewritten request has {@code Connection:
+     * close}, because clients reuse a proxy connection for all targets and the next request could be for another node,
+     * over another link.
      *
-     * @param authority {@code host:port} that is to be reached
-     * @param tunnel whether it is a CONNECT
-     * @param rewritten the head for the origin; empty for a tunnel
+     * @param authority the target, as {@code host:port}
+     * @param tunnel whether the method is CONNECT
+     * @param rewritten the head to send to the origin server; empty for a tunnel
      */
     record RequestHead(String authority, boolean tunnel, String rewritten) {
         private static final Set<String> HOP_BY_HOP =
                 Set.of("connection", "keep-alive", "proxy-connection", "proxy-authorization", "proxy-authenticate");
         private static final String SCHEME = "http://";
 
-        /** Not a request that a forward proxy understands. */
+        /** Thrown for a request that is not a valid forward proxy request. */
         static final class MalformedException extends Exception {
             private static final long serialVersionUID = 1;
 
@@ -132,7 +134,7 @@ final class ForwardProxy {
             }
         }
 
-        /** Length of the head with its empty line, or -1 while it is not complete. */
+        /** Returns the length of the head including the terminating empty line, or -1 if it is incomplete. */
         static int length(byte[] bytes, int count) {
             for (int i = 3; i < count; i++) {
                 if (bytes[i] == '\n' && bytes[i - 1] == '\r' && bytes[i - 2] == '\n' && bytes[i - 3] == '\r') {

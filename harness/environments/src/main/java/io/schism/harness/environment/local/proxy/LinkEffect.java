@@ -7,14 +7,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an impairment in force does to the traffic of one link. This is the only place in the proxy that tells the kinds of impairments apart.
- * Used on the loop only, except for the count.
+ * The effect of an active impairment on one link. This is the only class in the proxy that distinguishes impairment
+ * types. Confined to the event loop, except for {@code hits}.
  *
- * @param drops nothing passes
- * @param resets connections are reset and new ones refused
- * @param delays draws the delays, or null when there is none
- * @param rate limits the bytes a second, or null when there is no limit
- * @param hits counts the bytes it hits, shared by all links of the impairment
+ * @param drops whether all traffic is blocked
+ * @param resets whether existing connections are reset and new ones refused
+ * @param delays the source of delays, or null for none
+ * @param rate the bandwidth limit, or null for none
+ * @param hits the number of affected bytes, shared by all links of the impairment
  */
 record LinkEffect(
         boolean drops,
@@ -22,7 +22,7 @@ record LinkEffect(
         @Nullable Delays delays,
         @Nullable TokenBucket rate,
         LongAdder hits) {
-    /** What it does to a link from now on; {@code random} draws the delays. */
+    /** Returns the effect of an impairment that starts now. {@code random} supplies the jitter. */
     static LinkEffect of(LinkImpairment impairment, RandomGenerator random, LongAdder hits) {
         if (impairment instanceof LinkImpairment.Drop) {
             return new LinkEffect(true, false, null, null, hits);
@@ -36,10 +36,10 @@ record LinkEffect(
         if (impairment instanceof LinkImpairment.Rate rate) {
             return new LinkEffect(false, false, null, new TokenBucket(rate.bytesPerSecond(), System.nanoTime()), hits);
         }
-        throw new IllegalArgumentException("the proxy cannot " + impairment.kind());
+        throw new IllegalArgumentException("the proxy does not support " + impairment.kind());
     }
 
-    /** Why the proxy cannot do it and what to do instead, or empty when it can. */
+    /** Returns why the proxy does not support the impairment, with a hint, or empty if it does. */
     static Optional<String> refusal(LinkImpairment impairment) {
         if (impairment instanceof LinkImpairment.Drop || impairment instanceof LinkImpairment.Reset) {
             return Optional.empty();
@@ -51,8 +51,7 @@ record LinkEffect(
                     && delay.correlation() <= 1;
             return possible
                     ? Optional.empty()
-                    : Optional.of(
-                            "delay (" + delay + ") needs times that are not negative and a correlation from 0 to 1");
+                    : Optional.of("delay (" + delay + ") needs non-negative durations and a correlation from 0 to 1");
         }
         if (impairment instanceof LinkImpairment.Rate rate) {
             return rate.bytesPerSecond() >= 1
@@ -62,7 +61,10 @@ record LinkEffect(
         return Optional.of("the proxies of the local environment carry TCP streams, not packets; use --env docker");
     }
 
-    /** Draws delays: uniform within the jitter, each correlated with the one before as in a first-order autoregression. Never negative. */
+    /**
+     * Generates non-negative delays. The jitter is drawn uniformly and correlated with the previous value by a
+     * first-order autoregression.
+     */
     static final class Delays {
         private final LinkImpairment.Delay delay;
         private final RandomGenerator random;
@@ -85,8 +87,8 @@ record LinkEffect(
     }
 
     /**
-     * Limits the bytes a second over all connections of a link, in bursts of ten milliseconds' worth: short enough to look like a slow line, long
-     * enough that the loop does not wake up for every byte.
+     * Limits the total bandwidth of a link's connections. Bursts last 10 ms, which is short enough to resemble a slow
+     * link and long enough that the loop does not wake for every byte.
      */
     static final class TokenBucket {
         private static final long BURST_NANOS = 10_000_000;
@@ -101,12 +103,12 @@ record LinkEffect(
             this.freeAt = now;
         }
 
-        /** How many bytes may pass now; 0 before {@link #nextTime()}. */
+        /** Returns how many bytes may pass now, which is 0 before {@link #nextTime()}. */
         int allowance(long now) {
             return now - freeAt >= 0 ? burst : 0;
         }
 
-        /** When the next bytes may pass. */
+        /** Returns the earliest time at which more bytes may pass. */
         long nextTime() {
             return freeAt;
         }

@@ -28,27 +28,29 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries all traffic of a cluster on loopback, on one thread, and impairs any direction of any pair. Safe for several threads: an
- * impairment is in force on all its links when {@link #impose} returns.
+ * A single-threaded proxy that carries all traffic of a cluster on loopback and can impair either direction between
+ * any two nodes. Thread-safe; an impairment is active on all its links when {@link #impose} returns.
  *
- * <p>{@link Imposed#affected()} counts bytes: those that arrive on an impaired link, those that were waiting there when the impairment began, and
- * 60 for each connection attempt, the size of its SYN.
+ * <p>{@link Imposed#affected()} counts bytes: those that arrive on an impaired link, those that were queued there when
+ * the impairment started, and 60 per connection attempt, the size of a SYN.
  *
- * <p>Cost, measured on two shared cores with {@code ProxyThroughput} (plain sockets, one request of 200 bytes at a time a connection): a round trip
- * takes 19 to 35 µs of the one thread, nearly all of it in the kernel, and 0.1 ms longer than without a proxy. 50 connections make 34,000 round
- * trips a second, a third of what they make without a proxy.
+ * <p>Overhead, measured on two shared cores with {@code ProxyThroughput} (plain sockets, one outstanding 200-byte
+ * request per connection): a round trip costs the proxy thread 19 to 35 µs, nearly all in the kernel, and adds 0.1 ms
+ * of latency. 50 connections reach 34,000 round trips per second, a third of their throughput without the proxy.
  *
- * <p>What the impairments mean:
+ * <p>The impairments behave as follows:
  * <ul>
- *   <li><em>drop</em> is silence: nothing is delivered, not even the end of a stream or a reset, and nothing is refused. Bytes wait as in a sender's
- *       kernel, up to half a megabyte a connection and direction; then the sender blocks. After the heal they flow at once, while real TCP
- *       would first wait for its back-off. A connection attempt needs both directions, for the SYN and its answer; it is made after the heal unless
- *       the dialling party has given up. Each direction is cut alone: with A→B cut, B→A still delivers. Over a real one-way cut TCP does that only
- *       until it times out for want of acknowledgements.
- *   <li><em>reset</em> of either direction affects the whole connection, as in TCP: both ends are reset once, and new attempts are reset before they
- *       reach the other side. If the link is also dropped, new attempts get no answer instead.
- *   <li><em>delay</em> delays everything, in order, and each connection attempt by the delays of both directions. Several delays add up.
- *   <li><em>rate</em> is shared by all connections of the link. Of several rates the tightest is in force.
+ *   <li><em>drop</em> delivers nothing, not even a FIN or a reset, and refuses nothing. Bytes queue as in a sender's
+ *       kernel, up to 512 KiB per connection and direction; then the sender blocks. After the heal they flow
+ *       immediately, whereas real TCP would first wait for its retransmission backoff. A connection attempt needs both
+ *       directions, for the SYN and the SYN-ACK; it completes after the heal unless the initiator has given up.
+ *       Directions are independent: with A→B dropped, B→A still delivers. In a real one-way partition, TCP does that
+ *       only until it times out waiting for acknowledgements.
+ *   <li><em>reset</em> in either direction affects the whole connection, as in TCP: both ends are reset once, and new
+ *       attempts are reset before they reach the target. If the link is also dropped, new attempts hang instead.
+ *   <li><em>delay</em> delays all data and preserves its order. A connection attempt is delayed by the sum of both
+ *       directions. Multiple delays add up.
+ *   <li><em>rate</em> is shared by all connections of the link. If there are several limits, the lowest applies.
  * </ul>
  */
 public final class LinkProxy implements NetworkControl, AutoCloseable {
@@ -59,8 +61,8 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     private final Map<Node, LinkState> selves = new ConcurrentHashMap<>();
     private final Map<Node, ClientPort> clientPorts = new ConcurrentHashMap<>();
     private final Map<Node, Map<String, Route>> routes = new ConcurrentHashMap<>();
-    private final List<PeerPort> peerPorts = new ArrayList<>(); // used on the loop only
-    /** Finds out who connects, which must not hold up the loop. */
+    private final List<PeerPort> peerPorts = new ArrayList<>(); // confined to the event loop
+    /** Looks up which node opened a connection. The lookup is slow and must not block the loop. */
     private final ExecutorService questions = Executors.newSingleThreadExecutor(DaemonThread.named("schism-dialling"));
 
     private final RandomGenerator random;
@@ -71,7 +73,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         nodes.forEach(this::admit);
     }
 
-    /** Adds a node, with links between it and all others. Does nothing when it is known. */
+    /** Adds a node, with links to and from all other nodes. Idempotent. */
     public synchronized void admit(Node node) {
         for (Node other : List.copyOf(selves.keySet())) {
             if (!other.equals(node)) {
@@ -84,22 +86,22 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     }
 
     /**
-     * A proxy without open ports.
+     * Creates a proxy with no open ports.
      *
-     * @param random draws the jitter
+     * @param random the source of jitter
      */
     public static LinkProxy of(List<Node> nodes, RandomGenerator random) {
         return new LinkProxy(nodes, random);
     }
 
-    /** A node and the real address behind a name. */
+    /** A node and the real address that one of its advertised addresses maps to. */
     public record Peer(Node node, InetSocketAddress address) {}
 
     /**
-     * Opens the HTTP forward proxy of a node, for absolute-form requests and CONNECT.
+     * Opens the HTTP forward proxy of a node, for absolute-form and CONNECT requests.
      *
-     * @param peers what the node can reach, by {@code host:port} in lower case; {@link #name} adds to it
-     * @throws UncheckedIOException when the port cannot be bound
+     * @param peers the reachable peers, keyed by lowercase {@code host:port}; {@link #name} adds more
+     * @throws UncheckedIOException if the port cannot be bound
      */
     public void openForward(Node owner, InetSocketAddress at, Map<String, Peer> peers) {
         Map<String, Route> known = routes.computeIfAbsent(owner, node -> new ConcurrentHashMap<>());
@@ -108,7 +110,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         open(new ListeningPort(loop, at, near -> new ForwardProxy(loop, near, names).start()));
     }
 
-    /** Lets all nodes with a forward proxy reach this peer by this {@code host:port} in lower case. */
+    /** Makes the peer reachable at the given lowercase {@code host:port} through every open forward proxy. */
     public void name(String authority, Peer peer) {
         routes.forEach((owner, known) -> known.put(authority, route(owner, peer)));
     }
@@ -120,7 +122,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     /**
      * Opens a plain TCP port through which clients reach the node.
      *
-     * @throws UncheckedIOException when the port cannot be bound
+     * @throws UncheckedIOException if the port cannot be bound
      */
     public void openClientPort(Node node, InetSocketAddress at, InetSocketAddress target) {
         LinkState forward = link(Node.CLIENTS, node);
@@ -137,20 +139,24 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         });
     }
 
-    /** What the kernel knows about the sockets of nodes on loopback. Safe for several threads. */
+    /** Queries the kernel about the nodes' loopback sockets. Thread-safe. */
     public interface Sockets {
-        /** The node whose process is connected from one port to the other; empty when it is none. */
+        /**
+         * Returns the node that owns the connection from port {@code from} to port {@code to}, or empty if no node
+         * does.
+         */
         Optional<Node> dialling(int from, int to);
 
-        /** Whether somebody listens at this port. Called on the loop, so it must be quick. */
+        /** Returns whether any process listens on the port. Runs on the event loop, so it must be fast. */
         boolean listens(int port);
     }
 
     /**
-     * Opens a plain TCP port through which all other nodes reach a node. It is closed while nobody listens behind it, so that the kernel refuses
-     * connections as it would without a proxy: some systems wait long for an answer from a peer that accepts and says nothing.
+     * Opens a plain TCP port through which all other nodes reach a node. The port is closed while the node is not
+     * listening, so that the kernel refuses connections as it would without a proxy. Some systems wait a long time for
+     * a peer that accepts but never responds.
      *
-     * @throws UncheckedIOException when the port cannot be bound
+     * @throws UncheckedIOException if the port cannot be bound
      */
     public void openPeerPort(Node node, InetSocketAddress at, InetSocketAddress target, Sockets sockets) {
         Peer peer = new Peer(node, target);
@@ -171,13 +177,13 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         });
     }
 
-    /** {@code behind} is the port at which the node itself listens. */
+    /** A proxied peer port. {@code behind} is the port on which the node itself listens. */
     private record PeerPort(Node node, ListeningPort port, int behind) {}
 
-    /** On the loop, for as long as it runs. */
+    /** Opens and closes the proxy's ports to mirror the nodes' ports. Reschedules itself on the loop. */
     private void followListeners(Sockets sockets) {
         for (PeerPort peer : peerPorts) {
-            // A refusal is an answer, and a partition gives none.
+            // A partitioned node must not refuse connections, because a refusal is a response.
             if (sockets.listens(peer.behind()) || cut(peer.node())) {
                 openAgain(peer.port());
             } else {
@@ -199,8 +205,8 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         try {
             port.open();
         } catch (IOException e) {
-            // Neither a fault nor its heal can do anything about it; it is reported when the environment closes.
-            loop.report(new UncheckedIOException("a port of a node could not be opened again", e));
+            // The caller cannot recover from this, so report it when the environment closes.
+            loop.report(new UncheckedIOException("could not reopen the proxy port of a node", e));
         }
     }
 
@@ -215,12 +221,15 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         });
     }
 
-    /** Tells whether the node has a process. While it has none its client port is closed, so that the kernel refuses connections. */
+    /**
+     * Records whether the node is running. While it is down, its client port is closed, so that the kernel refuses
+     * connections.
+     */
     public void reachable(Node node, boolean reachable) {
         ClientPort port = clientPorts.get(node);
         if (port != null) {
             loop.callUnlessClosed(() -> {
-                // A process may run before it listens; where that is looked up, the next look opens the port.
+                // A process starts before it listens. If ports are polled, the next poll opens this one.
                 if (!reachable || peerPorts.isEmpty()) {
                     port.reachable(reachable);
                 }
@@ -228,7 +237,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         }
     }
 
-    /** Returns the first internal error of the proxy, whose effect could look like a fault, if there was one. */
+    /** Returns the first internal error of the proxy, if any. Its effect could be mistaken for a fault. */
     public Optional<InternalFailure> defect() {
         return loop.firstDefect();
     }
@@ -253,7 +262,7 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
             throw new FaultException(refusal.get());
         }
         if (on.isEmpty()) {
-            throw new FaultException("no link was given to " + impairment.kind() + "; name at least one");
+            throw new FaultException("no links given for " + impairment.kind() + "; specify at least one");
         }
         List<LinkState> states = new ArrayList<>();
         for (Link each : List.copyOf(new LinkedHashSet<>(on))) {
@@ -271,10 +280,10 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
         return imposed;
     }
 
-    /** An impairment in force on some links. */
+    /** An impairment that is active on a set of links. */
     private final class OnLinks implements Imposed {
         private final LongAdder hits = new LongAdder();
-        private final Map<LinkState, LinkEffect> effects = new LinkedHashMap<>(); // used on the loop only
+        private final Map<LinkState, LinkEffect> effects = new LinkedHashMap<>(); // confined to the event loop
 
         void add(LinkState link, LinkImpairment impairment) {
             LinkEffect effect = LinkEffect.of(impairment, random, hits);
@@ -306,8 +315,9 @@ public final class LinkProxy implements NetworkControl, AutoCloseable {
     }
 
     /**
-     * The port of a node for clients. It is closed while the node has no process: the kernel refuses connections, and clients know that nothing was
-     * sent. But it stays open while a link to or from clients is dropped: a refusal is an answer, and a partition gives none. Used on the loop only.
+     * The client port of a node. It is closed while the node is down, so the kernel refuses connections and clients
+     * know that nothing was sent. It stays open while a link to or from the clients is dropped, because a partitioned
+     * node must not respond, even with a refusal. Confined to the event loop.
      */
     private final class ClientPort {
         private final ListeningPort port;

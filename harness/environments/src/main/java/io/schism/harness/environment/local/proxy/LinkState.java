@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * One direction between two parties: the impairments in force there and the connections that use it. Used on the loop only.
+ * The active impairments and open connections of one directed link. Confined to the event loop.
  *
- * <p>Every impairment counts the bytes that arrive while it is in force. A connection attempt counts as the {@value #SYN_BYTES} bytes of its SYN, so
- * that there is evidence on an idle link, too. When an impairment begins it also counts the bytes and attempts that are waiting already: otherwise
- * a second cut of a silent link would seem to have no effect.
+ * <p>Each impairment counts the bytes that arrive while it is active. A connection attempt counts as a SYN of
+ * {@value #SYN_BYTES} bytes, so that an idle link also yields evidence. A new impairment also counts the bytes and
+ * attempts that are already queued. Otherwise a second partition of a blocked link would appear to have no effect.
  */
 final class LinkState {
-    /** An IPv4 SYN with the usual options. */
+    /** The size of an IPv4 SYN with the usual options. */
     static final int SYN_BYTES = 60;
 
     private final List<LinkEffect> effects = new ArrayList<>();
@@ -63,7 +63,7 @@ final class LinkState {
         onChange.run();
     }
 
-    /** Runs whenever an impairment begins or ends, before the connections notice. */
+    /** Sets the listener that runs whenever an impairment starts or ends, before the connections are updated. */
     void onChange(Runnable listener) {
         onChange = listener;
     }
@@ -76,7 +76,7 @@ final class LinkState {
         connections.remove(connection);
     }
 
-    /** Whether nothing is in force. */
+    /** Returns whether no impairment is active. */
     boolean clear() {
         return effects.isEmpty();
     }
@@ -95,7 +95,7 @@ final class LinkState {
         }
     }
 
-    /** The delay of something that arrives now, in nanoseconds; a new draw at each call. */
+    /** Samples the delay, in nanoseconds, for data that arrives now. */
     long lagNanos() {
         long sum = 0;
         for (LinkEffect effect : effects) {
@@ -105,7 +105,7 @@ final class LinkState {
         return sum;
     }
 
-    /** How many bytes may pass now under the tightest rate. */
+    /** Returns how many bytes may pass now under the lowest rate limit. */
     int allowance(long now) {
         int least = Integer.MAX_VALUE;
         for (TokenBucket rate : rates) {
@@ -114,7 +114,7 @@ final class LinkState {
         return least;
     }
 
-    /** When bytes may pass again after {@link #allowance} was 0. */
+    /** Returns when bytes may pass again after {@link #allowance} returned 0. */
     long nextAllowance(long now) {
         long latest = now;
         for (TokenBucket rate : rates) {

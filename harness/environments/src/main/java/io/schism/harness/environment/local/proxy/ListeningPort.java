@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A listening port that can be closed, so that the kernel refuses connections, and opened again. Used on the loop only. */
+/**
+ * A listening port that can be closed, so that the kernel refuses connections, and reopened. Confined to the event
+ * loop.
+ */
 final class ListeningPort {
     private static final int BACKLOG = 1024;
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -59,9 +62,8 @@ final class ListeningPort {
                 onConnection.accept(new Endpoint(accepted, loop, unused -> {}));
             }
         } catch (IOException e) {
-            // Mostly there are no file descriptors left. The connection stays in the kernel's queue; accepting again at
-            // once
-            // would only spin.
+            // Usually the process is out of file descriptors. The connection stays in the kernel's backlog, so retrying
+            // immediately would spin.
             key.interestOps(0);
             loop.at(System.nanoTime() + PAUSE_NANOS, () -> {
                 if (key.isValid()) {

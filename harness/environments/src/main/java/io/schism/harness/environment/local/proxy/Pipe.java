@@ -8,15 +8,17 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a connection: reads from the source, queues what the link holds back, and delivers in order. The end of the stream and resets go
- * through the same queue, so a dropped link hides them, too. Used on the loop only.
+ * One direction of a connection. Reads from the source, queues data that the link delays or blocks, and delivers it in
+ * order. End of stream and resets use the same queue, so a dropped link hides them too. Confined to the event loop.
  *
- * <p>The queue takes {@value #CAPACITY} bytes. When it is full the pipe stops reading, the kernel's buffers fill, and the sender blocks as with a full
- * TCP window.
+ * <p>The queue holds {@value #CAPACITY} bytes. When it is full, the pipe stops reading, the kernel's buffers fill, and
+ * the sender blocks as it would on a full TCP window.
  */
 final class Pipe {
     static final int CAPACITY = 512 * 1024;
-    /** Counted for each queued piece in addition to its bytes, because many small pieces take more memory than their bytes. */
+    /**
+     * The bytes charged for each queued chunk on top of its data, which bounds the memory used by many small chunks.
+     */
     private static final int PIECE_OVERHEAD = 96;
 
     private enum Kind {
@@ -56,7 +58,7 @@ final class Pipe {
         this.source = source;
     }
 
-    /** The bytes in the queue. */
+    /** Returns the number of queued bytes. */
     long held() {
         long sum = 0;
         for (Piece piece : queue) {
@@ -65,22 +67,22 @@ final class Pipe {
         return sum;
     }
 
-    /** Whether the source will send nothing more. */
+    /** Returns whether the source has closed or failed. */
     boolean ended() {
         return ended;
     }
 
-    /** Whether the end of the stream has been delivered. */
+    /** Returns whether the end of the stream has been delivered. */
     boolean finished() {
         return finished;
     }
 
-    /** Sends these bytes before everything that is read later. They count as arrived over the link. */
+    /** Sends the bytes ahead of anything read later. They count as traffic on the link. */
     void prepend(ByteBuffer bytes) {
         accept(bytes);
     }
 
-    /** The destination is connected: delivery begins. */
+    /** Starts delivery once the destination is connected. */
     void open(Endpoint towards) {
         destination = towards;
         flush();
@@ -107,7 +109,7 @@ final class Pipe {
         accept(bytes);
     }
 
-    /** The source has failed: queues a reset for the destination. */
+    /** Queues a reset for the destination after the source has failed. */
     void fail() {
         if (!ended) {
             end(Kind.RESET);
@@ -139,7 +141,7 @@ final class Pipe {
         }
         long now = System.nanoTime();
         long release = now + link.lagNanos();
-        // TCP keeps the order: a piece with a shorter delay waits for the one before it.
+        // TCP preserves order, so a chunk with a shorter delay waits for its predecessor.
         lastRelease = release - lastRelease > 0 ? release : lastRelease;
         return lastRelease;
     }
@@ -153,7 +155,7 @@ final class Pipe {
         return queued >= CAPACITY;
     }
 
-    /** Delivers what may be delivered now. */
+    /** Delivers all data that is due. */
     void flush() {
         if (destination == null || finished) {
             updateReading();
@@ -200,7 +202,9 @@ final class Pipe {
         updateReading();
     }
 
-    /** Writes up to so many bytes of the piece; returns how many, or -1 when the destination is broken. */
+    /**
+     * Writes up to {@code offered} bytes of the chunk. Returns the number written, or -1 if the destination has failed.
+     */
     private int deliver(Endpoint towards, Piece piece, int offered, long now) {
         int start = piece.bytes.position();
         int limit = piece.bytes.limit();
@@ -216,7 +220,10 @@ final class Pipe {
         return written;
     }
 
-    /** Returns false when the destination is broken. Then the queue is lost, and the source gets a reset over the other direction. */
+    /**
+     * Returns false if the destination has failed. The queue is then discarded, and the source gets a reset over the
+     * opposite pipe.
+     */
     private boolean writeTo(Endpoint towards, ByteBuffer bytes) {
         try {
             towards.channel().write(bytes);
@@ -256,7 +263,9 @@ final class Pipe {
         });
     }
 
-    /** A delay has ended: brings the release of queued pieces forward to what the remaining delays allow. */
+    /**
+     * Moves the release times of queued chunks forward after a delay is healed, as far as the remaining delays allow.
+     */
     void hurry() {
         long latest = System.nanoTime() + link.lagNanos();
         for (Piece piece : queue) {

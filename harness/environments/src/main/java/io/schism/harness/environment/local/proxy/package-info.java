@@ -1,6 +1,6 @@
 /**
- * The network of the local environment: {@link io.schism.harness.environment.local.proxy.LinkProxy} carries every byte between nodes, and
- * between clients and nodes, and can impair each direction of each pair.
+ * The network of the local environment. {@link io.schism.harness.environment.local.proxy.LinkProxy} carries all peer
+ * and client traffic, and can impair each direction of each link.
  */
 @NullMarked
 package io.schism.harness.environment.local.proxy;

@@ -1,4 +1,4 @@
-# Kills first and thaws then: a frozen process dies before it can do anything.
+# Kills before thawing, so that a frozen process dies without running any more code.
 empty() {
   while read -r pid; do
     [ "$pid" -gt 0 ] && kill -KILL "$pid"
@@ -7,7 +7,7 @@ empty() {
   [ ! -e "$1/cgroup.freeze" ] || echo 0 > "$1/cgroup.freeze"
   rmdir "$1"
 }
-# All groups take turns: a frozen process keeps its groups in all other hierarchies busy.
+# Tries every group on each call, because a frozen process keeps its groups in the other hierarchies busy.
 swept() {
   printf %s "$groups" | {
     left=0

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The groups of a run, over a kernel in memory of version 1 or 2. */
+/** Tests the cgroups of a run against an in-memory kernel, for both v1 and v2. */
 @Timeout(60)
 class ControlGroupsTest {
     private static final Node N1 = new Node("n1");
@@ -68,7 +68,7 @@ class ControlGroupsTest {
         freezer(groups).freeze(N2);
         groups.of(N1, Controller.FREEZER).freeze();
 
-        assertThat(freezer.frozen(N1)).as("it is dead").isFalse();
+        assertThat(freezer.frozen(N1)).as("n1 is dead").isFalse();
         assertThatThrownBy(() -> freezer.freeze(N1))
                 .isInstanceOf(FaultException.class)
                 .hasMessageContaining("dead");
@@ -94,7 +94,7 @@ class ControlGroupsTest {
         }
         groups.admit(N1, 103);
         kernel.ask(group.path(), 1L << 30);
-        assertThat(group.members()).as("the memory was given back").containsExactly(103L);
+        assertThat(group.members()).as("the memory limit was removed").containsExactly(103L);
     }
 
     @ParameterizedTest
@@ -162,7 +162,7 @@ class ControlGroupsTest {
         List<Hierarchy> hierarchies = layout.hierarchies(kernel);
 
         List<String> spared = new ControlGroupCleanup(kernel, hierarchies, name -> true).remove(Optional.empty());
-        assertThat(spared).isNotEmpty().allMatch(line -> line.contains("alive, process 1"));
+        assertThat(spared).isNotEmpty().allMatch(line -> line.contains("still active (PID 1)"));
         assertThat(new ControlGroupCleanup(kernel, hierarchies, name -> false).remove(Optional.of("y")))
                 .isEmpty();
 

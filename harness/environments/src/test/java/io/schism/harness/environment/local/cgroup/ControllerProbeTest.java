@@ -71,8 +71,9 @@ class ControllerProbeTest {
     @EnumSource
     void refusesReadOnlyGroups(Controller controller) {
         assertThat(ask(Layouts.READ_ONLY).refusal(controller))
-                .hasValueSatisfying(why ->
-                        assertThat(why).contains("none can be made under").contains("mounted for writing"));
+                .hasValueSatisfying(why -> assertThat(why)
+                        .contains("cannot create the required control group under")
+                        .contains("read-write"));
     }
 
     @ParameterizedTest
@@ -80,7 +81,7 @@ class ControllerProbeTest {
     void refusesWithoutControlGroups(Controller controller) {
         assertThat(ask(Layouts.NONE).refusal(controller))
                 .hasValueSatisfying(
-                        why -> assertThat(why).contains("only Linux").contains("--env docker"));
+                        why -> assertThat(why).contains("Linux only").contains("--env docker"));
         assertThat(ask(Layouts.NONE).groups()).isEmpty();
     }
 

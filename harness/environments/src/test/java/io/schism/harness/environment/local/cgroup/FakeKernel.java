@@ -14,9 +14,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Control groups of both versions in memory, as far as we depend on the kernel's behaviour. Version 1 freezes only at the second order, lets no
- * frozen process die, refuses a memory limit below what is used, and keeps the two memory limits in order. Version 2 passes controllers on only where
- * it was told to and the group has no processes, and kills processes above a new limit.
+ * An in-memory model of the cgroup behavior that Schism depends on. V1 freezes only on the second request, keeps frozen
+ * processes from dying, rejects a memory limit below current use, and requires the memory+swap limit to be at least the
+ * memory limit. V2 gives a group only the controllers that its parent enables, rejects enabling them in a group with
+ * processes, and OOM-kills when a new limit is below current use.
  */
 final class FakeKernel implements Kernel {
     private static final String NONE = "9223372036854771712";
@@ -25,25 +26,25 @@ final class FakeKernel implements Kernel {
     private final Map<Path, String> files = new HashMap<>();
     private final Set<Path> closed = new HashSet<>();
 
-    /** Mounts a hierarchy of version 1. */
+    /** Mounts a v1 hierarchy. */
     FakeKernel first(String mount, String controller) {
         groups.put(Path.of(mount), new Made(false, controller, true));
         return this;
     }
 
-    /** Mounts the hierarchy of version 2, which has memory and cpu and passes neither on yet. */
+    /** Mounts the v2 hierarchy, with the memory and cpu controllers not yet enabled for children. */
     FakeKernel second(String mount) {
         groups.put(Path.of(mount), new Made(true, "", true));
         return this;
     }
 
-    /** A group of somebody else. */
+    /** Adds a pre-existing group. */
     FakeKernel group(String path) throws IOException {
         make(Path.of(path));
         return this;
     }
 
-    /** Nobody but others may write this group. */
+    /** Makes a group read-only for this process. */
     FakeKernel closed(String path) {
         closed.add(Path.of(path));
         return this;
@@ -59,13 +60,13 @@ final class FakeKernel implements Kernel {
         return this;
     }
 
-    /** A process that was there before us. */
+    /** Adds a pre-existing process to a group. */
     FakeKernel process(String group, long pid) {
         groups.get(Path.of(group)).members.add(pid);
         return this;
     }
 
-    /** All groups but those uppermost ones. */
+    /** Returns all groups except the hierarchy roots. */
     List<Path> all() {
         return groups.entrySet().stream()
                 .filter(entry -> !entry.getValue().top)
@@ -73,7 +74,7 @@ final class FakeKernel implements Kernel {
                 .toList();
     }
 
-    /** Somebody in the group asks for memory. */
+    /** Simulates a memory allocation by a process in the group. */
     synchronized void ask(Path group, long bytes) {
         Made made = groups.get(group);
         if (made.usage + bytes > made.limit()) {
@@ -83,12 +84,12 @@ final class FakeKernel implements Kernel {
         }
     }
 
-    /** The machine itself has no memory left, whatever the group may use. */
+    /** Simulates a machine-wide OOM kill, regardless of the group's limit. */
     synchronized void starve(Path group) {
         groups.get(group).outOfMemory();
     }
 
-    /** A period goes by in which everybody in the group is busy. */
+    /** Simulates one scheduler period in which the group is fully busy. */
     synchronized void period(Path group) {
         Made made = groups.get(group);
         if (made.quota()) {
@@ -111,7 +112,7 @@ final class FakeKernel implements Kernel {
         return there(path) && open(path);
     }
 
-    /** What we made in a place that is open to us is ours. */
+    /** Returns whether the path is writable, that is, not directly inside a read-only group. */
     private boolean open(Path path) {
         return closed.stream().noneMatch(path.getParent()::equals);
     }
@@ -163,7 +164,7 @@ final class FakeKernel implements Kernel {
     private void pass(Path path, String controller) throws IOException {
         Made made = groups.get(path);
         if (!made.top && !made.available.contains(controller)) {
-            throw new NoSuchFileException(path.toString(), null, "the controller is not passed to it");
+            throw new NoSuchFileException(path.toString(), null, "the controller is not enabled by the parent");
         }
         if (!made.top && !made.members.isEmpty()) {
             throw new FileSystemException(path.toString(), null, "Device or resource busy");
@@ -221,7 +222,7 @@ final class FakeKernel implements Kernel {
         }
     }
 
-    /** One group. */
+    /** The state of one group. */
     private final class Made {
         private final boolean second;
         private final String controller;

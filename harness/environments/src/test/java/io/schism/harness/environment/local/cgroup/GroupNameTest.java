@@ -34,10 +34,10 @@ class GroupNameTest {
     @Test
     void noticesWhenAnotherProcessHasTheIdentifier() {
         GroupName name = new GroupName("x", 77, 987);
-        assertThat(name.alive(kernel)).as("nobody").isFalse();
+        assertThat(name.alive(kernel)).as("no process").isFalse();
 
         kernel.file("/proc/77/stat", STAT.formatted(77, "S", 988));
-        assertThat(name.alive(kernel)).as("a stranger").isFalse();
+        assertThat(name.alive(kernel)).as("a reused PID").isFalse();
         kernel.file("/proc/77/stat", STAT.formatted(77, "Z", 987));
         assertThat(name.alive(kernel)).as("a zombie").isFalse();
         kernel.file("/proc/77/stat", STAT.formatted(77, "R", 987));

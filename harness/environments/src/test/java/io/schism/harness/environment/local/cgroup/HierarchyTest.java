@@ -47,12 +47,12 @@ class HierarchyTest {
         assertThat(Hierarchy.parse(kernel, mounts, "4:memory:/docker/4567\n")
                         .get(0)
                         .own())
-                .as("a group that cannot be seen")
+                .as("a group that is not visible")
                 .isEqualTo(Path.of("/groups of memory"));
         assertThat(Hierarchy.parse(kernel, mounts, "4:memory:/docker/0123/../..\n")
                         .get(0)
                         .own())
-                .as("a path that leads out of what can be seen")
+                .as("a path that escapes the mount")
                 .isEqualTo(Path.of("/groups of memory"));
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The groups of a run on this machine's own kernel, by version 1 alone and by version 2 alone. */
+/** Tests the cgroups of a run against the real kernel, with v1 and v2 separately. */
 @Timeout(60)
 class KernelGroupsTest {
     private static final Node NODE = new Node("n1");
@@ -80,10 +80,11 @@ class KernelGroupsTest {
         assertThat(freezer.frozen(NODE)).isTrue();
         Duration before = busy(process);
         Duration meanwhile = busy(other);
-        Await.until("the other works", () -> busy(other).minus(meanwhile).toMillis() > 200);
+        Await.until(
+                "the other process uses CPU", () -> busy(other).minus(meanwhile).toMillis() > 200);
         assertThat(busy(process)).isEqualTo(before);
         freezer.thaw(NODE);
-        Await.until("it goes on", () -> busy(process).compareTo(before) > 0);
+        Await.until("the process uses CPU again", () -> busy(process).compareTo(before) > 0);
         freezer.freeze(NODE);
     }
 
@@ -94,8 +95,8 @@ class KernelGroupsTest {
         Process process = admitted(GREEDY);
 
         try (Squeezed squeezed = groups.memory().squeeze(NODE)) {
-            Await.until("it is dead", () -> !process.isAlive());
-            Await.until("the kernel says so", () -> squeezed.kills() == 1);
+            Await.until("the process is dead", () -> !process.isAlive());
+            Await.until("the kernel counts an OOM kill", () -> squeezed.kills() == 1);
         }
         assertThat(process.exitValue()).as("SIGKILL").isEqualTo(128 + 9);
     }
@@ -107,9 +108,10 @@ class KernelGroupsTest {
         Process process = admitted("while :; do :; done");
 
         try (Limited limited = new CpuLimits(groups::quotas).limit(NODE, 0.05)) {
-            Await.until("it is held back", () -> limited.throttled() > 3);
+            Await.until("the process is throttled", () -> limited.throttled() > 3);
         }
         Duration free = busy(process);
-        Await.until("it goes on", () -> busy(process).minus(free).toMillis() > 200);
+        Await.until(
+                "the process uses CPU again", () -> busy(process).minus(free).toMillis() > 200);
     }
 }

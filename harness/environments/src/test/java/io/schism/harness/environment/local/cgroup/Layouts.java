@@ -3,9 +3,9 @@ package io.schism.harness.environment.local.cgroup;
 import java.io.IOException;
 import java.util.List;
 
-/** Typical machines, with the lines that a real {@code /proc} has there. */
+/** The cgroup setups of typical machines, with realistic {@code /proc} contents. */
 enum Layouts {
-    /** Root without systemd, version 1: every controller has its own hierarchy. */
+    /** Root without systemd, on cgroup v1: every controller has its own hierarchy. */
     V1 {
         @Override
         void build(FakeKernel kernel) {
@@ -31,7 +31,7 @@ enum Layouts {
             return "9:name=systemd:/\n6:freezer:/\n4:memory:/\n1:cpu,cpuacct:/\n";
         }
     },
-    /** A user under systemd in a delegated scope: our own group has processes, the one above it passes controllers on. */
+    /** A user in a delegated systemd scope: the own group has processes, and its parent enables the controllers. */
     DELEGATED {
         @Override
         void build(FakeKernel kernel) throws IOException {
@@ -64,7 +64,7 @@ enum Layouts {
             return "0::/user.slice/user-1000.slice/user@1000.service/app.slice/run-r1.scope\n";
         }
     },
-    /** The same user through ssh: we may not write to our own group or those above it. */
+    /** A user in an SSH session, who cannot write to the own group or its ancestors. */
     UNDELEGATED {
         @Override
         void build(FakeKernel kernel) throws IOException {
@@ -89,7 +89,7 @@ enum Layouts {
             return "0::/user.slice/user-1000.slice/session-3.scope\n";
         }
     },
-    /** Root without systemd, version 2: no controller is passed on. */
+    /** Root without systemd, on cgroup v2: no controller is enabled for child groups. */
     BARE_V2 {
         @Override
         void build(FakeKernel kernel) {
@@ -148,10 +148,10 @@ enum Layouts {
 
     abstract void build(FakeKernel kernel) throws IOException;
 
-    /** {@code /proc/self/mountinfo}. */
+    /** Returns the content of {@code /proc/self/mountinfo}. */
     abstract String mounts();
 
-    /** {@code /proc/self/cgroup}. */
+    /** Returns the content of {@code /proc/self/cgroup}. */
     abstract String groups();
 
     FakeKernel kernel() {
@@ -159,7 +159,7 @@ enum Layouts {
         try {
             build(kernel);
         } catch (IOException e) {
-            throw new AssertionError("the layout contradicts itself", e);
+            throw new AssertionError("invalid layout", e);
         }
         return kernel;
     }

@@ -85,7 +85,7 @@ final class ForwardProxyTest {
 
         try (Imposed answers = wire.proxy.impose(new LinkImpairment.Drop(), List.of(A_TO_B.reversed()))) {
             write(server, "heartbeat");
-            Await.until("the answer is held", () -> answers.affected() == 9);
+            Await.until("the response is queued", () -> answers.affected() == 9);
             assertThat(silent(client)).isTrue();
             write(client, "more");
             assertThat(read(server, 4)).isEqualTo("more");
@@ -93,7 +93,7 @@ final class ForwardProxyTest {
         assertThat(read(client, 9)).isEqualTo("heartbeat");
         try (Imposed requests = wire.proxy.impose(new LinkImpairment.Drop(), List.of(A_TO_B))) {
             write(client, "even more");
-            Await.until("the request is held", () -> requests.affected() == 9);
+            Await.until("the request is queued", () -> requests.affected() == 9);
             assertThat(silent(server)).isTrue();
         }
         assertThat(read(server, 9)).isEqualTo("even more");
@@ -117,7 +117,7 @@ final class ForwardProxyTest {
     void refusesNamesAndRequestsItDoesNotKnow() throws IOException {
         assertThat(answer("GET http://example.org/ HTTP/1.1\r\n\r\n"))
                 .startsWith("HTTP/1.1 502 ")
-                .contains("example.org:80 is no node of this cluster");
+                .contains("example.org:80 is not a node of this cluster");
         assertThat(answer("GET /raft HTTP/1.1\r\n\r\n")).startsWith("HTTP/1.1 400 ");
         assertThat(answer("nonsense\r\n\r\n")).startsWith("HTTP/1.1 400 ");
         assertThat(answer("GET http://b.peer:2380/ HTTP/1.1\r\nX: " + "x".repeat(40_000) + "\r\n\r\n"))

@@ -95,7 +95,7 @@ final class LinkProxyTest {
 
         try (Imposed cut = impose(DROP, TO_B)) {
             write(client, "one ");
-            Await.until("the first piece is held", () -> cut.affected() == 4);
+            Await.until("the first chunk is queued", () -> cut.affected() == 4);
             write(client, "two");
             assertThat(silent(server)).isTrue();
             write(server, "back");
@@ -126,7 +126,7 @@ final class LinkProxyTest {
         try (Imposed cut = impose(DROP, TO_B)) {
             Socket client = wire.connect();
             write(client, "from the past");
-            Await.until("held", () -> cut.affected() > LinkState.SYN_BYTES);
+            Await.until("the bytes are queued", () -> cut.affected() > LinkState.SYN_BYTES);
             client.close();
             assertThat(wire.nobodyConnects()).isTrue();
         }
@@ -144,7 +144,7 @@ final class LinkProxyTest {
         try (Imposed cut = impose(DROP, TO_B, FROM_B)) {
             write(client, "last words");
             client.close();
-            Await.until("held", () -> cut.affected() == 10);
+            Await.until("the bytes are queued", () -> cut.affected() == 10);
             assertThat(silent(server)).isTrue();
         }
         assertThat(read(server, 20)).isEqualTo("last words");
@@ -155,12 +155,12 @@ final class LinkProxyTest {
         Wire.Pair pair = wire.pair();
         Socket client = pair.client();
         Socket server = pair.server();
-        write(client, "question");
+        write(client, "request");
         client.shutdownOutput();
-        assertThat(read(server, 100)).isEqualTo("question");
-        write(server, "answer");
+        assertThat(read(server, 100)).isEqualTo("request");
+        write(server, "response");
         server.close();
-        assertThat(read(client, 100)).isEqualTo("answer");
+        assertThat(read(client, 100)).isEqualTo("response");
     }
 
     @Test
@@ -201,11 +201,11 @@ final class LinkProxyTest {
         Socket server = pair.server();
         Imposed first = impose(DROP, TO_B, FROM_B);
         write(client, "abc");
-        Await.until("held", () -> first.affected() == 3);
+        Await.until("the bytes are queued", () -> first.affected() == 3);
 
         Imposed second = impose(DROP, TO_B);
         assertThat(second.affected())
-                .as("what was already held counts for the second, too")
+                .as("already queued bytes also count for the second impairment")
                 .isEqualTo(3);
         first.close();
         first.close();
@@ -229,7 +229,7 @@ final class LinkProxyTest {
                 write(client, String.valueOf((char) ('a' + i)));
             }
             assertThat(read(server, 26)).isEqualTo("abcdefghijklmnopqrstuvwxyz");
-            // A lower bound holds on any machine: 60 - 50 + 60.
+            // This lower bound holds on any machine: 60 - 50 + 60 ms.
             assertThat(System.nanoTime() - start)
                     .isGreaterThanOrEqualTo(Duration.ofMillis(70).toNanos());
             assertThat(slow.affected()).isEqualTo(26);
@@ -245,7 +245,7 @@ final class LinkProxyTest {
         Imposed hour = impose(delay(Duration.ofHours(1), Duration.ZERO), TO_B, FROM_B);
         write(client, "early");
         Socket dialling = wire.connect();
-        Await.until("all on the way", () -> hour.affected() == 5 + 2 * LinkState.SYN_BYTES);
+        Await.until("all bytes are delayed", () -> hour.affected() == 5 + 2 * LinkState.SYN_BYTES);
         assertThat(silent(server)).isTrue();
 
         hour.close();
@@ -267,7 +267,7 @@ final class LinkProxyTest {
             two.client().getOutputStream().write(bytes);
             assertThat(one.server().getInputStream().readNBytes(bytes.length)).hasSize(bytes.length);
             assertThat(two.server().getInputStream().readNBytes(bytes.length)).hasSize(bytes.length);
-            // 100,000 bytes at 500,000 a second, less one burst of 10 ms at either end.
+            // 100,000 bytes at 500,000 bytes/s, minus one 10 ms burst at each end.
             assertThat(System.nanoTime() - start)
                     .isGreaterThanOrEqualTo(Duration.ofMillis(180).toNanos());
             assertThat(narrow.affected()).isEqualTo(100_000);
@@ -287,8 +287,8 @@ final class LinkProxyTest {
             client.configureBlocking(false);
             ByteBuffer piece = ByteBuffer.allocate(64 * 1024);
             long[] sent = {0};
-            // The kernel's buffers on both sides of the proxy take some megabytes; after that nothing more goes out.
-            Await.until("the proxy has stopped reading and the kernel taking", () -> {
+            // The kernel buffers on both sides of the proxy absorb a few megabytes; then writes block.
+            Await.until("the proxy's queue and the kernel buffers are full", () -> {
                 try {
                     piece.clear();
                     int written = client.write(piece);

@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Prints round trips a second over plain sockets, directly and through the proxy, and the processor time the proxy's thread spends on each.
- * Started by hand, after {@code mvn -Dquick test-compile}:
- * {@code java -cp harness/target/test-classes:harness/target/classes:nemesis/target/classes io.schism.harness.environment.local.proxy.ProxyThroughput}.
+ * A benchmark that prints round trips per second over plain sockets, directly and through the proxy, and the proxy
+ * thread's CPU time per round trip. After {@code mvn -Dquick test-compile}, run this class manually with the test class
+ * path of this module. The arguments are the connection counts to measure.
  */
 final class ProxyThroughput {
     private static final int MESSAGE_BYTES = 200;
@@ -81,7 +81,7 @@ final class ProxyThroughput {
                 echo.start();
             }
         } catch (IOException e) {
-            // The server was closed: the round is over.
+            // The server socket was closed, which ends this round.
         }
     }
 
@@ -89,7 +89,7 @@ final class ProxyThroughput {
         try (socket) {
             socket.getInputStream().transferTo(socket.getOutputStream());
         } catch (IOException e) {
-            // The client has gone.
+            // The client has disconnected.
         }
     }
 

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Two nodes behind a proxy, their servers being plain sockets of the test. */
+/** A fixture of two nodes behind a proxy, with a plain server socket standing in for node B. */
 final class Wire implements AutoCloseable {
     static final Node A = new Node("a");
     static final Node B = new Node("b");
     static final Link TO_B = new Link(Node.CLIENTS, B);
     static final Link FROM_B = TO_B.reversed();
     private static final int PATIENCE_MILLIS = 10_000;
-    /** How long nothing must come for it to count as silence. */
+    /** How long a socket must receive nothing to count as silent. */
     private static final int SILENCE_MILLIS = 250;
 
     final LinkProxy proxy = LinkProxy.of(List.of(A, B), new SplittableRandom(7));
@@ -48,7 +48,7 @@ final class Wire implements AutoCloseable {
         }
     }
 
-    /** A client's connection to the port of B. */
+    /** Connects to the client port of B. */
     Socket connect() throws IOException {
         return connect(clientPortB);
     }
@@ -60,7 +60,7 @@ final class Wire implements AutoCloseable {
         return socket;
     }
 
-    /** The server's end of a connection to B. */
+    /** Accepts a connection at B and returns the server end. */
     Socket accept() throws IOException {
         Socket socket = serverB.accept();
         socket.setSoTimeout(PATIENCE_MILLIS);
@@ -68,7 +68,7 @@ final class Wire implements AutoCloseable {
         return socket;
     }
 
-    /** A connection to B that the proxy has carried a byte over already, so that nothing of its making is still under way. */
+    /** Returns a connection to B that has carried one byte each way, so that its setup has fully completed. */
     Pair pair() throws IOException {
         Pair pair = new Pair(connect(), accept());
         write(pair.client, "?");
@@ -84,7 +84,7 @@ final class Wire implements AutoCloseable {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Reads exactly so many characters, fewer only at the end of the stream. */
+    /** Reads exactly {@code count} characters, or fewer at the end of the stream. */
     static String read(Socket socket, int count) throws IOException {
         return new String(socket.getInputStream().readNBytes(count), StandardCharsets.US_ASCII);
     }
