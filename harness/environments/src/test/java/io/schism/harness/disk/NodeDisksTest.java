@@ -62,7 +62,7 @@ final class NodeDisksTest {
     void aFileThatIsRemovedWhileItIsOpenIsGone() throws Exception {
         Needs.fuse();
         try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
-            Path folder = Files.createDirectory(disks.data(N1).orElseThrow().resolve("folder"));
+            Path folder = Files.createDirectory(disks.data(N1).orElseThrow().resolve("directory"));
             Path file = folder.resolve("file");
             try (FileChannel open = FileChannel.open(
                     file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ)) {
@@ -136,13 +136,13 @@ final class NodeDisksTest {
         Needs.fuse();
         try (NodeDisks disks = NodeDisks.create(List.of(N1), run, false)) {
             Path disk = disks.data(N1).orElseThrow();
-            assertThat(shell("cd " + disk + " && touch file && chmod 6755 file && mkdir -m 3755 folder"))
+            assertThat(shell("cd " + disk + " && touch file && chmod 6755 file && mkdir -m 3755 directory"))
                     .isTrue();
         }
         Path kept = run.resolve("data").resolve("n1");
         assertThat((Integer) Files.getAttribute(kept.resolve("file"), "unix:mode") & 07777)
                 .isEqualTo(0755);
-        assertThat((Integer) Files.getAttribute(kept.resolve("folder"), "unix:mode") & 07777)
+        assertThat((Integer) Files.getAttribute(kept.resolve("directory"), "unix:mode") & 07777)
                 .isEqualTo(01755);
     }
 

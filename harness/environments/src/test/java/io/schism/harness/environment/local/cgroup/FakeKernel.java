@@ -152,11 +152,11 @@ final class FakeKernel implements Kernel {
 
     private void admit(Path path, long pid) throws IOException {
         Made into = groups.get(path);
-        if (into.second && !into.top && !into.passed.isEmpty()) {
+        if (into.isV2 && !into.top && !into.passed.isEmpty()) {
             throw new FileSystemException(path.toString(), null, "Device or resource busy");
         }
         groups.values().stream()
-                .filter(other -> other.second == into.second && other.controller.equals(into.controller))
+                .filter(other -> other.isV2 == into.isV2 && other.controller.equals(into.controller))
                 .forEach(other -> other.members.remove(pid));
         into.members.add(pid);
     }
@@ -184,7 +184,7 @@ final class FakeKernel implements Kernel {
         if (closed.contains(group.getParent())) {
             throw new AccessDeniedException(group.toString());
         }
-        Made made = new Made(parent.second, parent.controller, false);
+        Made made = new Made(parent.isV2, parent.controller, false);
         made.available.addAll(parent.passed);
         groups.put(group, made);
     }
@@ -211,7 +211,7 @@ final class FakeKernel implements Kernel {
     @Override
     public synchronized void kill(long pid) {
         boolean mustWait = groups.values().stream()
-                .anyMatch(group -> group.members.contains(pid) && !group.second && group.state.startsWith("FR"));
+                .anyMatch(group -> group.members.contains(pid) && !group.isV2 && group.state.startsWith("FR"));
         for (Made group : groups.values()) {
             if (group.members.contains(pid)) {
                 group.dying.add(pid);
@@ -224,7 +224,7 @@ final class FakeKernel implements Kernel {
 
     /** The state of one group. */
     private final class Made {
-        private final boolean second;
+        private final boolean isV2;
         private final String controller;
         private final boolean top;
         private final Set<String> available = new HashSet<>();
@@ -237,8 +237,8 @@ final class FakeKernel implements Kernel {
         private long kills;
         private long throttled;
 
-        Made(boolean second, String controller, boolean top) {
-            this.second = second;
+        Made(boolean isV2, String controller, boolean top) {
+            this.isV2 = isV2;
             this.controller = controller;
             this.top = top;
         }
@@ -249,7 +249,7 @@ final class FakeKernel implements Kernel {
 
         private Set<String> names() {
             Set<String> names = new HashSet<>(Set.of("cgroup.procs"));
-            if (second) {
+            if (isV2) {
                 names.add("cgroup.subtree_control");
                 if (!top) {
                     names.addAll(Set.of("cgroup.freeze", "cgroup.events"));
@@ -318,7 +318,7 @@ final class FakeKernel implements Kernel {
         }
 
         long limit() {
-            return number(values.getOrDefault(second ? "memory.max" : "memory.limit_in_bytes", NONE));
+            return number(values.getOrDefault(isV2 ? "memory.max" : "memory.limit_in_bytes", NONE));
         }
 
         private long swapLimit() {
@@ -326,7 +326,7 @@ final class FakeKernel implements Kernel {
         }
 
         boolean quota() {
-            String most = values.getOrDefault(second ? "cpu.max" : "cpu.cfs_quota_us", "-1");
+            String most = values.getOrDefault(isV2 ? "cpu.max" : "cpu.cfs_quota_us", "-1");
             return !most.startsWith("max") && !most.equals("-1");
         }
 
