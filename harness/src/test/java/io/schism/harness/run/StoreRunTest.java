@@ -64,6 +64,7 @@ class StoreRunTest {
 
         assertThat(outcome.result().verdict()).as(outcome.result().reason()).isEqualTo(Verdict.VALID);
         assertThat(outcome.record().info().configuration()).containsEntry("faults", "targeted");
+        PublishedSchemas.assertValidVerdict(outcome.directory());
         assertThat(PlanFile.read(outcome.directory().resolve("faults.jsonl")).faults())
                 .isNotEmpty()
                 .hasSameSizeAs(outcome.record().faults());

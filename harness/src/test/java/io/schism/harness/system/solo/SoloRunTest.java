@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
+import io.schism.harness.run.PublishedSchemas;
 import io.schism.harness.run.RunConfiguration;
 import io.schism.harness.run.RunOutcome;
 import io.schism.harness.run.TestRun;
@@ -68,6 +69,8 @@ class SoloRunTest {
                 .seed(1)
                 .runs(runs)
                 .build();
-        return new TestRun(configuration, line -> {}).execute();
+        RunOutcome outcome = new TestRun(configuration, line -> {}).execute();
+        PublishedSchemas.assertValidVerdict(outcome.directory());
+        return outcome;
     }
 }
