@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>environments</artifactId>
-  <description>Where nodes live and how they are disturbed: processes, containers, disks, clocks, packets.</description>
+  <description>Environments that run nodes, and their process, container, disk, clock and network faults.</description>
 
   <dependencies>
     <dependency>
@@ -17,7 +17,7 @@
       <artifactId>nemesis</artifactId>
     </dependency>
     <dependency>
-      <!-- The shaper speaks to the kernel's packet queue, for which Java has no sockets. -->
+      <!-- The shaper reads NFQUEUE over a netlink socket, which the JDK does not support. -->
       <groupId>com.github.jnr</groupId>
       <artifactId>jnr-ffi</artifactId>
     </dependency>
@@ -41,7 +41,7 @@
 
   <build>
     <plugins>
-      <!-- Whole clusters mostly wait: two test classes at a time, each in a virtual machine of its own, take little more of two processors. -->
+      <!-- Cluster tests mostly wait, so two forked JVMs fit on two CPUs. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -50,7 +50,7 @@
           <reuseForks>true</reuseForks>
         </configuration>
       </plugin>
-      <!-- The next rooms' tests use these classes, too. -->
+      <!-- Publishes the test helpers for the tests of dependent modules. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Makes a small virtual machine whose kernel has sch_netem: make-vm.sh FOLDER puts vmlinuz and initramfs there. Takes Debian's cloud kernel
-# and ping from the archive and unpacks them into the folder; installs nothing. The rest of the machine's root is copied from this one.
+# Builds a small VM whose kernel has sch_netem: "make-vm.sh DIR" writes vmlinuz and initramfs to DIR.
+# Downloads Debian's cloud kernel and ping, and unpacks them into DIR without installing them. The rest of the VM's root
+# file system is copied from this host.
 set -euo pipefail
-[ $# = 1 ] || { echo "usage: $0 FOLDER" >&2; exit 64; }
+[ $# = 1 ] || { echo "usage: $0 DIR" >&2; exit 64; }
 here=$(cd "$(dirname "$0")" && pwd)
 mkdir -p "$1"
 cd "$1"
@@ -22,7 +23,7 @@ fi
 release=$(basename kernel/lib/modules/*)
 
 rm -rf root && mkdir -p root/{bin,sbin,usr/bin,usr/sbin,usr/lib/busybox,proc,sys,dev,run,tmp,etc}
-wanted() { # wanted PROGRAM: with its libraries, where it is here
+copy_program() { # copy_program PROGRAM: copies it and its shared libraries to the same paths in the VM
   local file
   file=$(realpath "$1")
   mkdir -p "root$(dirname "$1")"
@@ -32,7 +33,7 @@ wanted() { # wanted PROGRAM: with its libraries, where it is here
     cp -Ln "$library" "root$library"
   done
 }
-for program in bash tc ip; do wanted "$(command -v $program)"; done
+for program in bash tc ip; do copy_program "$(command -v $program)"; done
 cp kernel/bin/ping root/usr/bin/ping
 ldd kernel/bin/ping | grep -o '/[^ ]*' | while read -r library; do
   mkdir -p "root$(dirname "$library")"
@@ -40,10 +41,10 @@ ldd kernel/bin/ping | grep -o '/[^ ]*' | while read -r library; do
 done
 cp "$(command -v busybox)" root/bin/busybox
 for applet in sh mount ln sleep stty uname modprobe cat rm; do ln -sf /bin/busybox "root/bin/$applet"; done
-ln -sf /bin/busybox root/sbin/modprobe # which the kernel calls when a module is missing
+ln -sf /bin/busybox root/sbin/modprobe # the kernel calls this to load modules on demand
 cp "$here/init" root/init
 
-# The modules of the network, each before those that need it: modprobe finds them by modules.dep.
+# Copy the network modules and their dependencies, as listed in modules.dep.
 modules="veth bridge sch_netem sch_prio sch_ingress cls_u32 cls_bpf act_mirred ifb"
 (cd kernel && depmod -b . "$release")
 for module in $modules; do
@@ -56,4 +57,4 @@ cp kernel/lib/modules/"$release"/modules.{builtin,builtin.modinfo,order} "root/l
 depmod -b root "$release"
 chmod 755 root/init
 (cd root && find . | cpio -o -H newc --quiet | gzip -1) >initramfs
-echo "make-vm: $release, $(du -h initramfs | cut -f1) of initramfs in $PWD"
+echo "make-vm: $release, initramfs ($(du -h initramfs | cut -f1)) written to $PWD"

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Proves the packet faults by tc netem on a kernel that has it, in a virtual machine without acceleration: no root, no Docker, nothing
-# installed. Needs qemu-system-x86, busybox-static, cpio, kmod and Debian's archive for the kernel; a minute or two.
+# Tests the tc netem packet faults in an emulated VM whose kernel has netem. Takes a minute or two, installs nothing,
+# and needs neither root nor Docker. Requires qemu-system-x86, busybox-static, cpio, kmod and a Debian package mirror.
 #
-#   harness/environments/src/test/netem/netem-in-a-vm.sh [FOLDER]
+#   harness/environments/src/test/netem/netem-in-a-vm.sh [DIR]
 #
-# FOLDER keeps kernel and file system for the next time; without it a temporary one is made and removed.
+# DIR caches the kernel and the initramfs between runs. Without it, a temporary directory is used.
 set -euo pipefail
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../../../.." && pwd -P)
 if [ $# -gt 0 ]; then

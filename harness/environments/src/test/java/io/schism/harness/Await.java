@@ -5,19 +5,19 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Waits for a condition. */
+/** Polls for a condition in tests. */
 public final class Await {
-    /** Far beyond what is expected. */
+    /** Default timeout, generous enough for an overloaded machine. */
     private static final Duration DEADLINE = Duration.ofMinutes(3);
 
     private Await() {}
 
-    /** Returns when the condition holds; fails the test when it does not within three minutes. */
+    /** Waits until the condition holds. Fails the test after three minutes. */
     public static void until(String what, BooleanSupplier condition) {
         until(what, DEADLINE, () -> condition.getAsBoolean() ? Optional.of(true) : Optional.empty());
     }
 
-    /** The first answer that is there; fails the test when none comes within the time. */
+    /** Polls until the supplier returns a value, and returns that value. Fails the test on timeout. */
     public static <T> T until(String what, Duration within, Supplier<Optional<T>> question) {
         long end = System.nanoTime() + within.toNanos();
         while (true) {
@@ -26,7 +26,7 @@ public final class Await {
                 return answer.get();
             }
             if (System.nanoTime() > end) {
-                throw new AssertionError("not within " + within.toSeconds() + " s: " + what);
+                throw new AssertionError("timed out after " + within.toSeconds() + " s waiting until " + what);
             }
             try {
                 Thread.sleep(10);

@@ -5,11 +5,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Finds what a run may have left on this machine. */
+/** Finds resources that a run has leaked on this host. */
 public final class Leftovers {
     private Leftovers() {}
 
-    /** The control groups whose names begin so. Those of other tests come and go meanwhile, which {@code Files.find} does not survive. */
+    /**
+     * Returns the cgroups whose names start with the prefix. Avoids {@code Files.find}, which fails when a concurrent
+     * test removes a cgroup during the walk.
+     */
     public static List<Path> controlGroups(String beginning) {
         return below(new File("/sys/fs/cgroup"))
                 .filter(group -> group.getName().startsWith(beginning))

@@ -14,16 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a test may need of the machine; one that needs what is missing is skipped with the reason in one line. */
+/** JUnit assumptions about the host. A test whose requirement is not met is skipped with a one-line reason. */
 public final class Needs {
     private Needs() {}
 
-    /** etcd on the PATH. */
+    /** Requires etcd on the PATH. */
     public static void etcd() {
         program("etcd", "etcd-server");
     }
 
-    /** A container engine, and the programs that its side containers' image is made of. */
+    /** Requires a container engine and the programs that the sidecar image is built from. */
     public static void containers() {
         Optional<String> refusal = DockerEngine.refusal();
         assumeTrue(refusal.isEmpty(), () -> "needs a container engine: " + refusal.orElseThrow());
@@ -33,19 +33,19 @@ public final class Needs {
         }
     }
 
-    /** Control groups that we may make, with all that is done to local nodes by them. */
+    /** Requires permission to create cgroups, with every controller that faults on local nodes use. */
     public static void controlGroups() {
         Map<String, List<String>> refusals =
                 ControlGroups.ofThisMachine("needs").refusals();
-        assumeTrue(refusals.isEmpty(), () -> "needs control groups: " + refusals);
+        assumeTrue(refusals.isEmpty(), () -> "needs cgroups: " + refusals);
     }
 
-    /** Mounts of our own through FUSE. */
+    /** Requires permission to mount FUSE file systems. */
     public static void fuse() {
-        assumeTrue(Fuse.REFUSAL.isEmpty(), () -> "needs disks of its own: " + Fuse.REFUSAL.orElseThrow());
+        assumeTrue(Fuse.REFUSAL.isEmpty(), () -> "needs FUSE mounts: " + Fuse.REFUSAL.orElseThrow());
     }
 
-    /** Asked once: it takes a process of its own. */
+    /** Caches the result of the FUSE check, which starts a process. */
     private static final class Fuse {
         static final Optional<String> REFUSAL = refusal();
 
@@ -58,12 +58,12 @@ public final class Needs {
                     DirectoryTree.remove(folder);
                 }
             } catch (IOException e) {
-                return Optional.of("no folder for temporary files");
+                return Optional.of("cannot create a temporary directory");
             }
         }
     }
 
-    /** Some program, by the Debian package that has it. */
+    /** Requires a program on the PATH. The skip message names the Debian package that provides it. */
     public static void program(String name, String debianPackage) {
         boolean found = false;
         for (String folder : (System.getenv("PATH") + ":/usr/sbin:/sbin").split(":")) {

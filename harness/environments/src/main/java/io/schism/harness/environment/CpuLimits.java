@@ -13,11 +13,11 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
- * Limits of nodes' processor time, by whatever throttle the environment has. Of several limits on one node the tightest is in force. Safe for
- * several threads.
+ * Tracks the CPU limits of nodes and applies them through the environment's {@link Throttle}. If a node has several
+ * limits, the lowest applies. Thread-safe.
  */
 public final class CpuLimits implements CpuControl {
-    /** Microseconds in which a {@link #quota} may be used up. */
+    /** The scheduler period to which a {@link #quota} applies, in microseconds. */
     public static final long PERIOD = 100_000;
 
     private static final long SMALLEST_QUOTA = 1_000;
@@ -25,29 +25,38 @@ public final class CpuLimits implements CpuControl {
     private final Supplier<Throttle> throttle;
     private final Map<Node, List<Limit>> limits = new HashMap<>();
 
-    /** {@code throttle} is asked at every use: what is available may show only after the environment was prepared. */
+    /**
+     * Calls the supplier on every use, because the available mechanism may be known only once the environment is
+     * prepared.
+     */
     public CpuLimits(Supplier<Throttle> throttle) {
         this.throttle = throttle;
     }
 
-    /** Holds nodes back. Called by one thread at a time, except for the counts. Throws {@link FaultException} when it fails. */
+    /**
+     * A mechanism that throttles the CPU of nodes. Only the counters may be read concurrently. Methods throw
+     * {@link FaultException} on failure.
+     */
     public interface Throttle {
-        /** Why it cannot be done here and how to mend that, or empty when it can. */
+        /** Returns why throttling is unsupported here, with a hint, or empty if it is supported. */
         Optional<String> refusal();
 
-        /** Gives a node no more than so many cores from now on, or all it wants. */
+        /** Limits a node to the given number of cores, or removes its limit if {@code cores} is empty. */
         void hold(Node node, OptionalDouble cores);
 
-        /** How often the node has been held back so far. */
+        /** Returns how many times the node has been throttled so far. */
         long throttled(Node node);
 
-        /** The same, when a new limit begins; empty where the answer takes so long that it would delay the fault. */
+        /**
+         * Returns the {@link #throttled} count as the baseline for a new limit, or empty if reading it is slow enough
+         * to delay the fault.
+         */
         default OptionalLong throttledBefore(Node node) {
             return OptionalLong.of(throttled(node));
         }
     }
 
-    /** The scheduler's quota for so many cores: microseconds of processor time in each {@link #PERIOD}. */
+    /** Converts a number of cores to a scheduler quota, in microseconds of CPU time per {@link #PERIOD}. */
     public static long quota(double cores) {
         return Math.max(SMALLEST_QUOTA, Math.round(cores * PERIOD));
     }
@@ -73,7 +82,7 @@ public final class CpuLimits implements CpuControl {
         return limit;
     }
 
-    /** Applies the limits of a node again, after a start that has lost them. */
+    /** Reapplies the limits of a node after a restart has cleared them. */
     public synchronized void renew(Node node) {
         List<Limit> current = limits.getOrDefault(node, List.of());
         if (!current.isEmpty()) {
@@ -81,7 +90,7 @@ public final class CpuLimits implements CpuControl {
         }
     }
 
-    /** Does nothing the second time, unless the first has failed. */
+    /** Removes a limit. Idempotent, and can be retried after a failure. */
     private synchronized void lift(Limit limit) {
         List<Limit> left = new ArrayList<>(limits.getOrDefault(limit.node, List.of()));
         if (left.remove(limit)) {
@@ -111,7 +120,7 @@ public final class CpuLimits implements CpuControl {
             if (before.isEmpty()) {
                 before = OptionalLong.of(now);
             }
-            // Some count from zero again after a restart of the node.
+            // In some environments the counter resets when the node restarts.
             return now >= before.getAsLong() ? now - before.getAsLong() : now;
         }
 

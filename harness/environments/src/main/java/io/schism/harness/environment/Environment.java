@@ -16,95 +16,100 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where the nodes of one run live. Made for one run, started once, closed once; closing removes everything it made, in whatever state it is. The
- * controls are safe for several threads.
+ * Runs the nodes of a single test run and provides the controls that inject faults.
+ *
+ * <p>An environment is started once and closed once. Closing it removes everything it created, whatever state it is in.
+ * The controls are thread-safe.
  */
 public interface Environment extends AutoCloseable {
-    /** {@code local}, {@code docker} or {@code ssh}. */
+    /** Returns {@code local}, {@code docker} or {@code ssh}. */
     String name();
 
-    /** All nodes, in order of name. */
+    /** Returns the initial nodes, sorted by name. */
     List<Node> nodes();
 
-    /** The site of each node, in order of {@link #nodes()}; known from the beginning. */
+    /** Returns the configuration of each node, in the order of {@link #nodes()}. Available before {@link #start}. */
     List<Site> sites();
 
     /**
-     * Prepares what the faults of the run will need. Called once, before {@link #start}.
+     * Sets up the controls that the run's faults need. Called once, before {@link #start}.
      *
-     * @throws EnvironmentException when it cannot be made
+     * @throws EnvironmentException if the setup fails
      */
     default void prepare(Set<Control<?>> needs) {}
 
     /**
-     * Starts every node as the launcher says; returns when all processes run, not when they serve.
+     * Starts every node. Returns once all processes are running, which may be before they serve requests.
      *
-     * @throws EnvironmentException when it cannot be done; the message says what and how to mend it
+     * @throws EnvironmentException if a node cannot be started; the message gives the cause and a hint
      */
     void start(Launcher launcher);
 
-    /** Where clients of the harness reach a node, also one that was added later: through the proxy or the published port. */
+    /**
+     * Returns the address at which clients reach a node, such as its proxy or published port. Also works for nodes
+     * added during the run.
+     */
     InetSocketAddress clientAddress(Node node);
 
-    /** Starts, stops and freezes node processes. */
+    /** Returns the control that starts, kills, pauses and resumes node processes. */
     ProcessControl processes();
 
-    /** Impairs the network. */
+    /** Returns the control that impairs network links. */
     NetworkControl network();
 
-    /** Skews clocks; empty when this environment never can. */
+    /** Returns the control that skews clocks, or empty if this environment has none. */
     Optional<ClockControl> clocks();
 
-    /** Freezes nodes; empty when this environment never can. */
+    /** Returns the control that freezes nodes, or empty if this environment has none. */
     default Optional<FreezeControl> freezer() {
         return Optional.empty();
     }
 
-    /** Takes processor time away; empty when this environment never can. */
+    /** Returns the control that throttles CPU, or empty if this environment has none. */
     default Optional<CpuControl> cpu() {
         return Optional.empty();
     }
 
-    /** Takes memory away; empty when this environment never can. */
+    /** Returns the control that limits memory, or empty if this environment has none. */
     default Optional<MemoryControl> memory() {
         return Optional.empty();
     }
 
-    /** Impairs disks and damages files; empty when this environment never can. */
+    /** Returns the control that impairs disks and corrupts files, or empty if this environment has none. */
     default Optional<DiskControl> disks() {
         return Optional.empty();
     }
 
-    /** Adds nodes and works on the data of dead ones; empty when this environment never can. */
+    /** Returns the control that adds nodes and manipulates their data, or empty if this environment has none. */
     default Optional<Provisioning> provisioning() {
         return Optional.empty();
     }
 
     /**
-     * Why the nodes are gone for good, in one line, or empty. A container engine that restarts takes its containers with it. Then nothing can be healed,
-     * and nothing recovers.
+     * Returns a one-line reason if the nodes are permanently lost, for example because the container engine restarted.
+     * After such a loss, faults cannot be healed and the cluster cannot recover.
      */
     default Optional<String> lost() {
         return Optional.empty();
     }
 
-    /** Returns the first internal failure of this environment, if there was one. It makes the run unknown. */
+    /** Returns the first internal failure of this environment, if any. Such a failure makes the verdict unknown. */
     default Optional<InternalFailure> internalFailure() {
         return Optional.empty();
     }
 
-    /** Runs the listener, on some thread, as soon as {@link #lost} has an answer. */
+    /** Registers a listener that runs, on an unspecified thread, as soon as {@link #lost} returns a reason. */
     default void onLoss(Runnable listener) {}
 
-    /** The log that a node writes while it runs; empty when it can be had only afterwards. */
+    /** Returns the log file of a running node, or empty if the log is available only after the run. */
     default Optional<Path> liveLog(Node node) {
         return Optional.empty();
     }
 
-    /** The last lines of a node's log, for error messages. */
+    /** Returns the last lines of a node's log, for error messages. */
     String logTail(Node node, int lines);
 
-    /** Stops all nodes, undoes all faults, and removes everything it made but the logs. */
+    /** Stops all nodes, heals all faults, and removes everything this environment created except the logs. */
     @Override
     void close();
 }

@@ -1,6 +1,9 @@
 package io.schism.harness.environment;
 
-/** The environment could not be set up or has broken; one line that says what and how to mend it. Ends in exit code 70. */
+/**
+ * Thrown when an environment cannot be set up or stops working. The message is one line with the cause and a hint.
+ * Results in exit code 70.
+ */
 public final class EnvironmentException extends RuntimeException {
     public EnvironmentException(String message) {
         super(message);

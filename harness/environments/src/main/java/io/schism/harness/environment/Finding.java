@@ -1,10 +1,10 @@
 package io.schism.harness.environment;
 
 /**
- * One thing that {@code ./schism doctor} looked at.
+ * The result of one {@code ./schism doctor} check.
  *
- * @param name what it is
- * @param works whether it can be used
- * @param words what was found, or what is missing and how to get it
+ * @param name the feature or host that was checked
+ * @param works whether it is usable
+ * @param words what was detected, or what is missing and how to fix it
  */
 public record Finding(String name, boolean works, String words) {}

@@ -1,10 +1,10 @@
 package io.schism.harness.environment;
 
 /**
- * An unexpected error in the machinery of an environment, such as its proxy. Its effect can look like a fault that
- * nothing has recorded, so what the system does from then on does not count against it.
+ * An unexpected error in a component of the environment, such as its proxy. It can act like an unrecorded fault, so
+ * later behaviour does not count against the system under test.
  *
- * @param message what failed, in one line
- * @param nanoTime when it failed, as {@link System#nanoTime()} returned it
+ * @param message a one-line description of the failure
+ * @param nanoTime the {@link System#nanoTime()} of the failure
  */
 public record InternalFailure(String message, long nanoTime) {}

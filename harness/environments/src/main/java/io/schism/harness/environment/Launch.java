@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * How the process of a node is started.
+ * Describes how to start the process of a node.
  *
- * @param command program and arguments
- * @param environment variables added to the inherited ones
- * @param files files of this machine that it reads; containers get copies at the same paths
- * @param conversation takes over standard input, output and error as soon as the process runs, and must read both outputs to their end; empty where the input
- *     is closed and the output goes to the log. Only local nodes can have one
+ * @param command the program and its arguments
+ * @param environment variables to add to the inherited environment
+ * @param files local files that the process reads; containers get copies at the same paths
+ * @param conversation a handler that takes over stdin, stdout and stderr once the process has started, and must read
+ *     both outputs to EOF. If empty, stdin is closed and the output goes to the log. Supported only for local nodes.
  */
 public record Launch(
         List<String> command,
@@ -26,12 +26,12 @@ public record Launch(
         files = List.copyOf(files);
     }
 
-    /** For a process with whose standard input and output nobody is concerned. */
+    /** Describes a process without a stdio handler. */
     public Launch(List<String> command, Map<String, String> environment, List<Path> files) {
         this(command, environment, files, Optional.empty());
     }
 
-    /** For a process that reads no files of this machine. */
+    /** Describes a process that has no stdio handler and reads no local files. */
     public Launch(List<String> command, Map<String, String> environment) {
         this(command, environment, List.of());
     }

@@ -4,23 +4,26 @@ import io.schism.harness.disk.DataFiles;
 import java.time.Duration;
 import java.util.List;
 
-/** Says how the process of a node is started; asked again at every restart. Implemented by systems. Safe for several threads. */
+/**
+ * Builds the command line of a node, on every start and restart. Implemented by each system under test. Must be
+ * thread-safe.
+ */
 @FunctionalInterface
 public interface Launcher {
     /**
-     * How the process of one node is started.
+     * Returns how to start one node.
      *
-     * @param site of the node
-     * @param all sites of all nodes, this one included
+     * @param site the configuration of the node
+     * @param all the configurations of all nodes, including this one
      */
     Launch launch(Site site, List<Site> all);
 
-    /** How long after one node the next one is started when the cluster begins. */
+    /** Returns the delay between consecutive node starts when the cluster first boots. */
     default Duration startsApart() {
         return Duration.ZERO;
     }
 
-    /** Which files in a node's data directory are log and snapshots, for faults that damage them. */
+    /** Identifies the log and snapshot files in a node's data directory, for faults that corrupt them. */
     default DataFiles dataFiles() {
         return DataFiles.UNKNOWN;
     }

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.function.LongPredicate;
 
 /**
- * Takes memory from a node until the kernel has killed it. The limit is tightened again and again, because the use changes with every garbage
- * collection. Safe for several threads.
+ * Lowers a node's memory limit until the kernel OOM-kills it. The limit is lowered repeatedly, because memory usage
+ * changes with every garbage collection. Thread-safe.
  */
 public final class MemorySqueeze implements Squeezed {
     private static final int STEPS = 9;
@@ -22,18 +22,18 @@ public final class MemorySqueeze implements Squeezed {
 
     private MemorySqueeze(Node node, Limits limits) {
         this.limits = limits;
-        this.tightening = Recurring.start("memory of " + node, BETWEEN, round -> tightened());
+        this.tightening = Recurring.start("memory limit of " + node, BETWEEN, round -> tightened());
     }
 
-    /** The memory limit of one node. Everything throws {@link FaultException} when it fails. */
+    /** Controls the memory limit of one node. Methods throw {@link FaultException} on failure. */
     public interface Limits {
-        /** Lowers the limit as far as the kernel allows now. */
+        /** Lowers the limit as far as the kernel currently allows. */
         void tighten();
 
-        /** Whether the node has a process. */
+        /** Returns whether the node's process is alive. */
         boolean alive();
 
-        /** How often the kernel has killed it for want of memory since this began. */
+        /** Returns how many times the node has been OOM-killed since the fault began. */
         long kills();
 
         /** Removes the limit. */
@@ -41,9 +41,9 @@ public final class MemorySqueeze implements Squeezed {
     }
 
     /**
-     * Begins; the limit has been lowered once when this returns.
+     * Lowers the limit once, and keeps lowering it in the background.
      *
-     * @throws FaultException when that fails; the limit is removed again
+     * @throws FaultException if the first attempt fails; the limit is then removed
      */
     public static MemorySqueeze begin(Node node, Limits limits) {
         try {
@@ -56,11 +56,11 @@ public final class MemorySqueeze implements Squeezed {
     }
 
     /**
-     * Searches between two limits for the smallest that the kernel accepts.
+     * Binary-searches for the lowest limit that the kernel accepts, and leaves it in place.
      *
-     * @param refused bytes that it refuses
-     * @param accepted bytes that it accepts
-     * @param limit sets a limit and says whether the kernel accepted it
+     * @param refused a limit that the kernel rejects, in bytes
+     * @param accepted a limit that the kernel accepts, in bytes
+     * @param limit tries to set a limit and returns whether the kernel accepted it
      */
     public static void lower(long refused, long accepted, LongPredicate limit) {
         long low = refused;

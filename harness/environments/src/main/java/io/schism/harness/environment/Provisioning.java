@@ -7,54 +7,56 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Adds nodes during the run, and does with the data of dead ones what an operator does by hand. Safe for several threads, one operation a node at a
- * time. Everything throws {@link io.schism.nemesis.FaultException} when it fails.
+ * Adds nodes during a run and performs an operator's manual steps on their data directories.
+ *
+ * <p>Thread-safe, provided that each node has one operation at a time. Methods throw
+ * {@link io.schism.nemesis.FaultException} on failure.
  */
 public interface Provisioning {
-    /** Why no node can be added and how to mend that, or empty when one can. */
+    /** Returns why nodes cannot be added, with a hint, or empty if they can. */
     default Optional<String> addRefusal() {
         return Optional.empty();
     }
 
     /**
-     * Makes the site of one more node, or reuses that of a removed one. The node is not started. {@link Environment#nodes()}, the nodes with which the
-     * run began, does not include it.
+     * Allocates a new node, or reuses the configuration of a removed one, without starting it.
+     * {@link Environment#nodes()} continues to return only the initial nodes.
      */
     Site addNode();
 
-    /** Kills a node that was added and deletes its data. Calling it again does nothing. */
+    /** Kills an added node and deletes its data. Idempotent. */
     void removeNode(Node added);
 
     /**
      * Deletes the data of a dead node.
      *
-     * @return how many bytes its files had
+     * @return the size of the deleted files, in bytes
      */
     long wipe(Node dead);
 
     /**
-     * Runs a program to its end where the process of a node runs, with the same data directory. While the node runs, the program must leave the files
-     * of the node alone.
+     * Runs a tool to completion in the node's environment, with access to its data directory. If the node is running,
+     * the tool must not touch the node's files.
      *
-     * @param file a file of the harness that the program reads
-     * @param command makes the command line, given the path at which the program finds the file
-     * @return what it printed
+     * @param file a local file that the tool reads
+     * @param command builds the command line from the path at which the tool sees that file
+     * @return the tool's output
      */
     String run(Node node, Path file, Function<String, List<String>> command);
 
-    /** Copies a file of the harness into a new folder in the data directory of a node. */
+    /** Copies a local file into a new subdirectory of the node's data directory. */
     void put(Node node, Path file, String folder, String name);
 
     /**
-     * Deletes the data of a dead node but for the content of this folder, which takes its place.
+     * Replaces the data of a dead node with the contents of one of its subdirectories.
      *
-     * @return false when there is no such folder; nothing is deleted then
+     * @return false if the subdirectory does not exist, in which case nothing is deleted
      */
     boolean replaceData(Node dead, String folder);
 
     /**
-     * Why nodes cannot be restarted with this program of this machine instead of their first one, and how to mend that, or empty when they can. Also
-     * prepares what that needs.
+     * Prepares for restarting nodes with a different local binary. Returns why that is unsupported, with a hint, or
+     * empty if it is supported.
      */
     Optional<String> programRefusal(String program);
 }

@@ -12,28 +12,28 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Temporary files with the process identifier of the harness in their names, {@code schism-snapshot-4711-…}. By that, {@code ./schism clean}
- * finds the files of killed processes; living ones remove their own. Stateless.
+ * Creates temporary files whose names contain the PID of the harness, such as {@code schism-snapshot-4711-…}. Each
+ * process deletes its own files; the PID lets {@code ./schism clean} find those of killed processes.
  */
 public final class ScratchFiles {
     private static final Pattern NAME = Pattern.compile("schism-[a-z]+-(\\d+)-.*");
 
     private ScratchFiles() {}
 
-    /** An empty file; {@code kind} is a word in small letters. */
+    /** Creates an empty file. {@code kind} must consist of lowercase letters. */
     public static Path file(String kind, String suffix) throws IOException {
         return Files.createTempFile(prefix(kind), suffix);
     }
 
-    /** An empty folder; {@code kind} is a word in small letters. */
+    /** Creates an empty directory. {@code kind} must consist of lowercase letters. */
     public static Path folder(String kind) throws IOException {
         return Files.createTempDirectory(prefix(kind));
     }
 
     /**
-     * Removes the files that dead processes of this user left.
+     * Removes the temporary files left by the current user's dead processes.
      *
-     * @return what was done, a line each
+     * @return one message per removal or failure
      */
     public static List<String> removeOfTheDead() {
         return removeOfTheDead(Path.of(System.getProperty("java.io.tmpdir", "/tmp")));
@@ -48,7 +48,7 @@ public final class ScratchFiles {
                 }
             }
         } catch (IOException e) {
-            lines.add(place + " cannot be looked through for temporary files (" + e + ")");
+            lines.add("cannot scan " + place + " for temporary files (" + e + ")");
         }
         return lines;
     }
@@ -62,7 +62,7 @@ public final class ScratchFiles {
         return name.matches() && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty();
     }
 
-    /** In a directory for all users, files with such names may belong to somebody else. */
+    /** Returns whether the current user owns the file, since the temporary directory is shared with other users. */
     private static boolean ours(Path entry) throws IOException {
         return Files.getOwner(entry, LinkOption.NOFOLLOW_LINKS).getName().equals(System.getProperty("user.name"));
     }
@@ -72,7 +72,7 @@ public final class ScratchFiles {
             DirectoryTree.remove(entry);
             return "removed " + entry;
         } catch (IOException e) {
-            return entry + " is not removed (" + e + "); remove it by hand";
+            return "could not remove " + entry + " (" + e + "); remove it manually";
         }
     }
 }

@@ -5,17 +5,18 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * The addresses, ports and directories of one node, as its own process sees them.
+ * The addresses, ports and directories of one node, as seen by the node's process.
  *
- * @param listenHost address the process binds its ports to
- * @param peerPort port for the other nodes
- * @param clientPort port for clients
- * @param announcedHost the address it announces to its peers; with {@code forwardProxyPort} one that can only be reached through the proxy
- * @param dataDirectory directory for durable data, as the process sees it
- * @param logDirectory directory for logs, as the process sees it
- * @param forwardProxyPort port on loopback of this node's HTTP proxy (absolute-form requests and CONNECT), through which it must reach its
- *     peers; empty when it connects to them directly
- * @param peerPorts more ports for the other nodes, for systems that connect to their peers by plain TCP; none for most
+ * @param listenHost the address that the process binds to
+ * @param peerPort the port for peer traffic
+ * @param clientPort the port for client traffic
+ * @param announcedHost the address advertised to peers; if {@code forwardProxyPort} is present, it is reachable only
+ *     through the proxy
+ * @param dataDirectory the directory for durable data
+ * @param logDirectory the directory for logs
+ * @param forwardProxyPort the loopback port of the HTTP proxy (absolute-form requests and CONNECT) through which this
+ *     node must reach its peers; empty if it connects directly
+ * @param peerPorts additional peer ports, for systems whose peers use plain TCP; usually empty
  */
 public record Site(
         Node node,
@@ -27,7 +28,7 @@ public record Site(
         String logDirectory,
         OptionalInt forwardProxyPort,
         List<PeerPort> peerPorts) {
-    /** A node that has no more ports for its peers. */
+    /** Creates a configuration without additional peer ports. */
     public Site(
             Node node,
             String listenHost,
@@ -50,14 +51,14 @@ public record Site(
     }
 
     /**
-     * A port for the other nodes.
+     * An additional port for peer traffic.
      *
-     * @param listens where the process of the node binds it, at {@link #listenHost}
-     * @param reached where all nodes reach it, on the same host
+     * @param listens the port that the node binds on {@link #listenHost}
+     * @param reached the port on the same host that all nodes connect to
      */
     public record PeerPort(int listens, int reached) {}
 
-    /** {@code announcedHost:peerPort}. */
+    /** Returns the {@code host:port} that this node advertises to its peers. */
     public String announcedPeerAddress() {
         return announcedHost + ":" + peerPort;
     }

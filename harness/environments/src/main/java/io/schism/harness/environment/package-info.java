@@ -1,6 +1,7 @@
 /**
- * Where nodes run: an {@link io.schism.harness.environment.Environment} gives every node a {@link io.schism.harness.environment.Site}, starts what a
- * {@link io.schism.harness.environment.Launcher} says, and has the controls by which faults are injected.
+ * Environments in which nodes run. An {@link io.schism.harness.environment.Environment} assigns each node a
+ * {@link io.schism.harness.environment.Site}, starts the command that a {@link io.schism.harness.environment.Launcher}
+ * builds, and provides the controls that inject faults.
  */
 @NullMarked
 package io.schism.harness.environment;

@@ -32,7 +32,7 @@ import org.testcontainers.containers.wait.strategy.AbstractWaitStrategy;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.DockerImageName;
 
-/** Makes the network, the side containers and the nodes' containers of one run. Used by several threads, for different nodes. */
+/** Creates the network, sidecars and node containers of a run. May be called concurrently for different nodes. */
 final class ContainerFactory {
     static final String DATA = "/data";
 
@@ -46,7 +46,7 @@ final class ContainerFactory {
     private final Network network;
     private final OneShotContainers once;
 
-    /** {@code sideEnded} is called with a node whose side container has ended, which it never does by itself. */
+    /** Calls {@code sideEnded} when a node's sidecar exits, which a sidecar never does on its own. */
     ContainerFactory(DockerClient client, DockerOptions options, Optional<NodeDisks> disks, Consumer<Node> sideEnded) {
         this.client = client;
         this.options = options;
@@ -59,7 +59,7 @@ final class ContainerFactory {
                 .build();
     }
 
-    /** The address of the host on the run's network. */
+    /** Returns the host's address on the run's network. */
     String gateway() {
         return Optional.ofNullable(client.inspectNetworkCmd()
                         .withNetworkId(network.getId())
@@ -68,10 +68,10 @@ final class ContainerFactory {
                         .getConfig()
                         .get(0)
                         .getGateway())
-                .orElseThrow(() -> new EnvironmentException("the network of the run has no gateway"));
+                .orElseThrow(() -> new EnvironmentException("the run's Docker network has no gateway"));
     }
 
-    /** Starts the side container of a node. */
+    /** Starts the sidecar of a node. */
     Pod pod(Node node) {
         int clientPort = freePort();
         GenericContainer<?> side = container(
@@ -97,11 +97,11 @@ final class ContainerFactory {
                 .next()
                 .getIpAddress();
         ExecSession shell = new ExecSession(
-                client, id, "the side container of " + node, () -> sideEnded.accept(node), MachineShell.program());
+                client, id, "the sidecar of " + node, () -> sideEnded.accept(node), MachineShell.program());
         return new Pod(node, address, clientPort, client, id, new MachineShell(shell), "");
     }
 
-    /** The mount of a node's data, for its own container and for those that work on the data. */
+    /** Returns the mount of a node's data directory, shared by the node's container and one-shot tool containers. */
     private Bind data(Node node) {
         String place = disks.flatMap(all -> all.data(node)).map(Path::toString).orElseGet(() -> volume(node));
         return new Bind(place, new Volume(DATA));
@@ -115,24 +115,21 @@ final class ContainerFactory {
                     .withLabels(DockerCleanup.labels(options.run()))
                     .exec();
         } catch (DockerException e) {
-            throw new EnvironmentException("cannot make the volume " + volume + ": " + e.getMessage(), e);
+            throw new EnvironmentException("cannot create volume " + volume + ": " + e.getMessage(), e);
         }
         return volume;
     }
 
     /**
-     * Makes and starts the node's container in the pod, in place of the one it had; returns the pod with it.
+     * Creates and starts the node's container, replacing any previous one, and returns the updated sidecar record.
      *
-     * @param image what it is made of
-     * @param launch how its program is started in the image
-     * @param beforeStart called when the container is made, right before it starts
+     * @param launch how to start the node inside the image
+     * @param beforeStart called between creating and starting the container
      */
     Pod launched(Pod pod, String image, Launch launch, Runnable beforeStart) {
         String name = pod.node().name();
-        OneShotContainers.discard(
-                client,
-                "schism-" + options.run() + "-"
-                        + name); // by name, because we have no other trace of one that did not start
+        // Remove by name: a container that failed to start left no ID.
+        OneShotContainers.discard(client, "schism-" + options.run() + "-" + name);
         Bind data = data(pod.node());
         GenericContainer<?> node = container(image, name, beforeStart, command -> {
                     command.withEntrypoint(launch.command())
@@ -152,18 +149,18 @@ final class ContainerFactory {
     }
 
     /**
-     * Runs a program to its end in a container that has the data of a node.
+     * Runs a program to completion in a container that mounts the node's data directory.
      *
-     * @param files copied into its root directory
-     * @return what it printed
-     * @throws FaultException when it fails or does not end in time
+     * @param files local files to copy into the container's root directory
+     * @return the program's output
+     * @throws FaultException if the program fails or times out
      */
     String runOnce(Node node, String image, List<String> command, List<Path> files) {
         return once.run(
                 node.name(), image, command, () -> HostConfig.newHostConfig().withBinds(data(node)), files);
     }
 
-    /** Starts a side container in the process namespace of another container; returns its identifier. */
+    /** Starts a tracer container in the PID namespace of another container, and returns its ID. */
     String tracer(String name, String traced) {
         try {
             HostConfig limits = HostConfig.newHostConfig()
@@ -184,13 +181,13 @@ final class ContainerFactory {
             return id;
         } catch (DockerException e) {
             throw new FaultException(
-                    "cannot start a container beside " + name + " to reach its memory: "
+                    "cannot start a tracer container to access the memory of " + name + ": "
                             + String.valueOf(e.getMessage()).strip(),
                     e);
         }
     }
 
-    /** As bytes, so that it also works with an engine on another machine; the file belongs to the user of the node. */
+    /** Copies the file as bytes, which also works with a remote engine. The copy is owned by the node's user. */
     private static Transferable readableByItsOwner(Path file) {
         try {
             return Transferable.of(Files.readAllBytes(file), OWNERS_ALONE);
@@ -214,20 +211,21 @@ final class ContainerFactory {
         try {
             container.start();
         } catch (RuntimeException e) {
-            // Testcontainers wraps every exception; the innermost says what went wrong.
+            // Testcontainers wraps every exception, so report the root cause.
             Throwable root = e;
             while (root.getCause() != null) {
                 root = root.getCause();
             }
             throw new EnvironmentException(
-                    "cannot start a container of " + container.getDockerImageName() + ": " + root.getMessage(), e);
+                    "cannot start a container from image " + container.getDockerImageName() + ": " + root.getMessage(),
+                    e);
         }
     }
 
     private static HostConfig hostConfig(CreateContainerCmd command) {
         HostConfig config = command.getHostConfig();
         if (config == null) {
-            throw new EnvironmentException("the container engine's client gave no host configuration");
+            throw new EnvironmentException("the Docker client returned no HostConfig");
         }
         return config;
     }
@@ -240,7 +238,7 @@ final class ContainerFactory {
         }
     }
 
-    /** One that has something to do before it starts. */
+    /** A container that runs a hook between creation and start. */
     private static final class Container extends GenericContainer<Container> {
         private final Runnable beforeStart;
 
@@ -255,7 +253,7 @@ final class ContainerFactory {
         }
     }
 
-    /** We ask the node itself later whether it serves. */
+    /** A wait strategy that does not wait. The harness checks the node's readiness later. */
     private static final class RunningIsEnough extends AbstractWaitStrategy {
         @Override
         protected void waitUntilReady() {}

@@ -22,14 +22,16 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * Limits of the memory and the processor time of containers, set through the engine. A kernel with cgroup v2 kills at once when the memory limit
- * falls below what is used. One with v1 refuses such a limit, so we lower it to the least that it accepts, and the next page the node asks for
- * kills it. The engine records that it was the kernel.
+ * Sets the memory and CPU limits of containers through the engine.
+ *
+ * <p>With cgroup v2, a memory limit below current usage triggers an immediate OOM kill. With cgroup v1 the kernel
+ * rejects such a limit, so this class sets the lowest accepted limit, and the node's next allocation kills it. In both
+ * cases the engine reports the container as OOM-killed.
  */
 final class ContainerLimits implements MemoryControl {
-    /** The smallest memory limit that an engine accepts. */
+    /** The lowest memory limit that the engine accepts, in bytes. */
     private static final long LEAST_MEMORY = 6L << 20;
-    /** Removes the limit. {@code -1} would do so for a running container only; the engine refuses it for a stopped one. */
+    /** A limit high enough to have no effect. The engine accepts {@code -1} (unlimited) only for running containers. */
     private static final long ALL_MEMORY = 1L << 40;
 
     private static final long NO_QUOTA = -1;
@@ -39,7 +41,7 @@ final class ContainerLimits implements MemoryControl {
     private final Function<Node, Pod> pods;
     private final Optional<String> refusal;
 
-    /** {@code refusal}: why this engine cannot limit containers, or empty. */
+    /** Takes the reason why this engine cannot limit containers, or empty if it can. */
     ContainerLimits(DockerClient client, Function<Node, Pod> pods, Optional<String> refusal) {
         this.client = client;
         this.pods = pods;
@@ -49,8 +51,8 @@ final class ContainerLimits implements MemoryControl {
     @Override
     public Optional<String> refusal() {
         return refusal.or(() -> Boolean.FALSE.equals(client.infoCmd().exec().getMemoryLimit())
-                ? Optional.of("this container engine cannot limit memory; the kernel needs the memory cgroup"
-                        + " (cgroup_enable=memory on its command line)")
+                ? Optional.of("the container engine cannot limit memory; enable the memory cgroup"
+                        + " (cgroup_enable=memory on the kernel command line)")
                 : Optional.empty());
     }
 
@@ -59,7 +61,10 @@ final class ContainerLimits implements MemoryControl {
         return MemorySqueeze.begin(node, new MemoryOf(node));
     }
 
-    /** The scheduler's quotas. They belong to a container and outlive a restart of its node; the kernel's counts do not. */
+    /**
+     * Returns a throttle based on scheduler quotas. A quota survives a container restart, but the throttle counter
+     * resets.
+     */
     CpuLimits.Throttle quotas() {
         return new Quotas();
     }
@@ -74,8 +79,8 @@ final class ContainerLimits implements MemoryControl {
     }
 
     /**
-     * A number from the first of the engine's stream of statistics, which comes at once. Asked for a single reading, the engine would take two
-     * seconds.
+     * Reads a value from the first sample of the engine's stats stream, which arrives immediately. A non-streaming
+     * request would take two seconds.
      */
     private long statistic(Node node, String what, ToLongFunction<Statistics> number) {
         try (First first = client.statsCmd(container(node)).exec(new First(number))) {
@@ -84,7 +89,7 @@ final class ContainerLimits implements MemoryControl {
             Thread.currentThread().interrupt();
             throw new FaultException("interrupted while reading the " + what + " of " + node, e);
         } catch (ExecutionException | TimeoutException | DockerException | IOException e) {
-            throw new FaultException("the container engine does not tell the " + what + " of " + node, e);
+            throw new FaultException("cannot read the " + what + " of " + node + " from the container engine", e);
         }
     }
 
@@ -107,7 +112,7 @@ final class ContainerLimits implements MemoryControl {
             super.onError(trouble);
         }
 
-        /** Without a reading: the container does not run. */
+        /** Reports 0 if the stream ends without a sample, which means that the container is not running. */
         @Override
         public void onComplete() {
             value.complete(0L);
@@ -129,13 +134,13 @@ final class ContainerLimits implements MemoryControl {
                         .withCpuQuota(cores.isPresent() ? CpuLimits.quota(cores.getAsDouble()) : NO_QUOTA)
                         .exec();
             } catch (DockerException e) {
-                throw failed("set the processor quota of " + node, e);
+                throw failed("set the CPU quota of " + node, e);
             }
         }
 
         @Override
         public long throttled(Node node) {
-            return statistic(node, "processor time", reading -> {
+            return statistic(node, "CPU statistics", reading -> {
                 var cpu = reading.getCpuStats();
                 var throttling = cpu == null ? null : cpu.getThrottlingData();
                 Long periods = throttling == null ? null : throttling.getThrottledPeriods();
@@ -143,7 +148,7 @@ final class ContainerLimits implements MemoryControl {
             });
         }
 
-        /** Reading it would delay the fault by up to a second. */
+        /** Returns empty, because reading the counter would delay the fault by up to a second. */
         @Override
         public OptionalLong throttledBefore(Node node) {
             return OptionalLong.empty();
@@ -165,14 +170,14 @@ final class ContainerLimits implements MemoryControl {
         }
 
         private long used() {
-            return statistic(node, "memory", reading -> {
+            return statistic(node, "memory usage", reading -> {
                 var memory = reading.getMemoryStats();
                 Long bytes = memory == null ? null : memory.getUsage();
                 return bytes == null ? 0 : bytes;
             });
         }
 
-        /** Whether the kernel accepted the limit. */
+        /** Tries to set the limit, and returns whether the kernel accepted it. */
         private boolean limit(long bytes) {
             try {
                 client.updateContainerCmd(container(node))
@@ -183,10 +188,10 @@ final class ContainerLimits implements MemoryControl {
             } catch (DockerException e) {
                 String words = String.valueOf(e.getMessage());
                 if (words.contains("unable to set memory limit") || words.contains("resource busy")) {
-                    return false; // more than that is in use
+                    return false; // current usage exceeds the limit
                 }
                 if (words.contains("container not running")) {
-                    return true; // the kernel has killed it, and the engine does not know yet
+                    return true; // OOM-killed, but the engine has not noticed yet
                 }
                 throw failed("limit the memory of " + node, e);
             }
@@ -200,21 +205,21 @@ final class ContainerLimits implements MemoryControl {
                     .getRunning());
         }
 
-        /** 0 or 1: the engine remembers only how the container ended last. */
+        /** Returns 0 or 1, because the engine records only the container's last exit. */
         @Override
         public long kills() {
             try {
                 var state = client.inspectContainerCmd(container(node)).exec().getState();
                 return Boolean.TRUE.equals(state.getOOMKilled()) ? 1 : 0;
             } catch (DockerException e) {
-                throw new FaultException("the container engine does not tell how " + node + " ended", e);
+                throw new FaultException("cannot read the exit state of " + node + " from the container engine", e);
             }
         }
 
         @Override
         public void free() {
             if (!limit(ALL_MEMORY)) {
-                throw new FaultException("the memory of " + node + " could not be given back");
+                throw new FaultException("could not remove the memory limit of " + node);
             }
         }
     }

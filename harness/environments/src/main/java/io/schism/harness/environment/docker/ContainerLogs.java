@@ -14,16 +14,16 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** What containers have printed, as far as the engine gives it in time. Stateless. */
+/** Reads container logs from the engine. A read that times out returns the output received so far. */
 final class ContainerLogs {
-    /** How long the engine has to give a log. */
+    /** Timeout for reading one log. */
     static final int SECONDS = 20;
 
     private static final int ALL = Integer.MAX_VALUE;
 
     private ContainerLogs() {}
 
-    /** The last lines; what was read so far when the engine fails. */
+    /** Returns the last lines of the log. If the engine fails, returns the output received so far. */
     static String tail(DockerClient client, String container, int lines) {
         StringBuilder text = new StringBuilder();
         try {
@@ -34,14 +34,17 @@ final class ContainerLogs {
         return text.toString().stripTrailing();
     }
 
-    /** Everything, without blanks at the ends. Throws {@link DockerException} when the engine fails. */
+    /**
+     * Returns the whole log without leading and trailing whitespace. Throws {@link DockerException} if the engine
+     * fails.
+     */
     static String all(DockerClient client, String container) {
         StringBuilder text = new StringBuilder();
         read(client, container, ALL, bytes -> text.append(new String(bytes, StandardCharsets.UTF_8)));
         return text.toString().strip();
     }
 
-    /** Appends everything to {@code container.log} in a folder, which is made if needed. */
+    /** Appends the whole log to {@code container.log} in the directory, which is created if necessary. */
     static void save(DockerClient client, String container, Path folder) {
         try {
             Files.createDirectories(folder);
@@ -56,7 +59,7 @@ final class ContainerLogs {
                 });
             }
         } catch (IOException | RuntimeException lost) {
-            return; // the engine may be gone, and the rest of the run still has to be removed
+            return; // the engine may be down; cleanup must continue regardless
         }
     }
 
@@ -77,7 +80,7 @@ final class ContainerLogs {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException gone) {
-            return; // what was read so far is what there is
+            return; // keep the output received so far
         }
     }
 }

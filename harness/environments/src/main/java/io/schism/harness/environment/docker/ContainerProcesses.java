@@ -25,8 +25,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Signals the first process of a node's container. Signals from outside its process namespace always take effect. Safe for several threads, one
- * operation a node at a time: a clock fault may have frozen the node for a moment.
+ * Controls a node by signalling PID 1 of its container. The signals come from outside the PID namespace, so the kernel
+ * always delivers them.
+ *
+ * <p>Thread-safe. Operations on the same node are serialized, because a clock fault may freeze the node briefly.
  */
 final class ContainerProcesses implements ProcessControl {
     private static final int GRACE_SECONDS = 10;
@@ -40,7 +42,7 @@ final class ContainerProcesses implements ProcessControl {
     private final Map<Node, ReentrantLock> locks = new ConcurrentHashMap<>();
 
     /**
-     * @param renewed makes and starts a new container for a node that needs one, and says whether it did
+     * @param renewed creates and starts a new container if the node needs one, and returns whether it did
      * @param started called after every start
      */
     ContainerProcesses(
@@ -58,14 +60,14 @@ final class ContainerProcesses implements ProcessControl {
         this.started = started;
     }
 
-    /** Does something with a node while nobody else signals, freezes or starts it; reentrant. */
+    /** Runs an action while no other thread can signal, freeze or start the node. Reentrant. */
     void undisturbed(Node node, Runnable work) {
         ReentrantLock lock = locks.computeIfAbsent(node, name -> new ReentrantLock());
         try {
             lock.lockInterruptibly();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while waiting for a turn at " + node, e);
+            throw new FaultException("interrupted while waiting for the lock on " + node, e);
         }
         try {
             work.run();
@@ -106,7 +108,7 @@ final class ContainerProcesses implements ProcessControl {
     public void terminate(Node node) {
         undisturbed(node, () -> {
             if (state(node) == State.PAUSED) {
-                freezer.thaw(container(node)); // a frozen or stopped process cannot act on SIGTERM
+                freezer.thaw(container(node)); // a frozen or stopped process cannot handle SIGTERM
                 resume(node);
             }
             signalAndAwaitEnd(node, "TERM");
@@ -128,11 +130,11 @@ final class ContainerProcesses implements ProcessControl {
             }
             started.accept(node);
         } catch (NotModifiedException runs) {
-            return; // it was running
+            return; // already running
         } catch (DockerException e) {
             throw failed("start", node, e);
         } catch (EnvironmentException e) {
-            throw new FaultException("could not make a new container for " + node + ": " + e.getMessage(), e);
+            throw new FaultException("could not create a new container for " + node + ": " + e.getMessage(), e);
         }
     }
 
@@ -145,7 +147,7 @@ final class ContainerProcesses implements ProcessControl {
         ContainerState state = inspect(node);
         stopOrContinue(node, state, "STOP");
         if (Boolean.TRUE.equals(state.getPaused())) {
-            return; // it is frozen, and the signal takes effect when it thaws
+            return; // the signal is delivered when the container thaws
         }
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(GRACE_SECONDS);
         while (!stopped(node, state)) {
@@ -189,7 +191,7 @@ final class ContainerProcesses implements ProcessControl {
             String[][] processes = top.getProcesses();
             return processes.length > 0 && Arrays.stream(processes).allMatch(row -> row[state].startsWith("T"));
         } catch (DockerException gone) {
-            return false; // it has just ended
+            return false; // the container has just exited
         }
     }
 
@@ -208,9 +210,10 @@ final class ContainerProcesses implements ProcessControl {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while waiting for the end of " + node, e);
+            throw new FaultException("interrupted while waiting for " + node + " to exit", e);
         } catch (IOException e) {
-            throw new FaultException("lost the container engine while waiting for the end of " + node, e);
+            throw new FaultException(
+                    "lost the connection to the container engine while waiting for " + node + " to exit", e);
         }
     }
 
@@ -220,7 +223,7 @@ final class ContainerProcesses implements ProcessControl {
             return true;
         } catch (DockerException e) {
             if (!Boolean.TRUE.equals(inspect(node).getRunning())) {
-                return false; // dead already
+                return false; // already dead
             }
             throw failed("send SIG" + signal + " to", node, e);
         }
@@ -228,12 +231,12 @@ final class ContainerProcesses implements ProcessControl {
 
     private ContainerState inspect(Node node) {
         if (container(node).isEmpty()) {
-            return new InspectContainerResponse().new ContainerState(); // the node was added and never started
+            return new InspectContainerResponse().new ContainerState(); // added, but never started
         }
         try {
             return client.inspectContainerCmd(container(node)).exec().getState();
         } catch (DockerException e) {
-            throw failed("look at", node, e);
+            throw failed("inspect", node, e);
         }
     }
 
@@ -248,7 +251,10 @@ final class ContainerProcesses implements ProcessControl {
                 e);
     }
 
-    /** Freezes nodes by the engine's pause; {@code refusal} says why that cannot be done here, or is empty. */
+    /**
+     * Returns a control that freezes nodes with {@code docker pause}. Takes the reason why freezing is unsupported, or
+     * empty if it is supported.
+     */
     FreezeControl freezer(Optional<String> refusal) {
         return new FreezeControl() {
             @Override
@@ -266,7 +272,7 @@ final class ContainerProcesses implements ProcessControl {
                 undisturbed(node, () -> freezer.thaw(container(node)));
             }
 
-            /** Waits for a clock fault, which may have frozen the node for a moment. */
+            /** Takes the node's lock, so that a brief freeze by a clock fault is not reported. */
             @Override
             public boolean frozen(Node node) {
                 boolean[] frozen = {false};

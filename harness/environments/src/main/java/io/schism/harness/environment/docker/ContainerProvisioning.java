@@ -24,8 +24,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the containers of nodes, and new ones for nodes whose image or command line has changed or that were added during the run. The pod and the
- * data stay. Safe for several threads, one operation a node at a time.
+ * Creates the containers of initial and added nodes, and recreates a container when its image or command line changes.
+ * The node keeps its sidecar and its data. Thread-safe, provided that each node has one operation at a time.
  */
 final class ContainerProvisioning implements Provisioning {
     private final DockerEnvironment environment;
@@ -36,14 +36,14 @@ final class ContainerProvisioning implements Provisioning {
     private final Map<Node, Made> made = new ConcurrentHashMap<>();
     private final Deque<Node> removed = new ArrayDeque<>();
     private final ReentrantLock turn = new ReentrantLock();
-    /** When the next container may start, by {@link System#nanoTime}; for the thread that has the turn. */
+    /** The earliest {@link System#nanoTime} at which the next container may start. Guarded by {@link #turn}. */
     private long nextTurn = System.nanoTime();
 
     private volatile @Nullable Launcher launcher;
 
     /**
-     * @param pods the pods of all nodes; added nodes are put into it
-     * @param beforeRemoval called with a node whose container is about to be removed
+     * @param pods the sidecars of all nodes; this class inserts those of added nodes
+     * @param beforeRemoval called before a node's container is removed
      */
     ContainerProvisioning(
             DockerEnvironment environment,
@@ -64,16 +64,18 @@ final class ContainerProvisioning implements Provisioning {
         launcher = starter;
     }
 
-    /** From now on no node starts: a fault that heals late must not bring one back after the end of the run. */
+    /** Prevents further starts, so that a fault that heals late cannot restart a node after the run has ended. */
     void end() {
         launcher = null;
     }
 
-    /** Makes and starts a new container if the node has none or needs another; says whether it did. */
+    /**
+     * Creates and starts a new container if the node has none or its specification has changed. Returns whether it did.
+     */
     boolean renewed(Node node) {
         Launcher current = launcher;
         if (current == null) {
-            throw new FaultException("cannot start " + node + ": the environment does not run");
+            throw new FaultException("cannot start " + node + ": the environment is not running");
         }
         Launch here = current.launch(environment.site(node), withAdded(node));
         String image = options.images()
@@ -85,13 +87,16 @@ final class ContainerProvisioning implements Provisioning {
         }
         beforeRemoval.accept(node);
         made.remove(node);
-        pods.computeIfPresent(node, (name, pod) -> pod.in("")); // until the new one runs there is none
+        pods.computeIfPresent(node, (name, pod) -> pod.in("")); // no container until the new one starts
         pods.computeIfPresent(node, (name, pod) -> launched(pod, wanted, current.startsApart()));
         made.put(node, wanted);
         return true;
     }
 
-    /** Makes the container beside others, and starts it when no other one is starting: how long a start takes varies by more than the time apart. */
+    /**
+     * Creates containers concurrently but starts them one at a time, because startup time varies by more than the start
+     * interval.
+     */
     private Pod launched(Pod pod, Made wanted, Duration apart) {
         try {
             return factory.launched(
@@ -110,11 +115,11 @@ final class ContainerProvisioning implements Provisioning {
             nextTurn = System.nanoTime() + apart.toNanos();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted while the nodes were started", e);
+            throw new EnvironmentException("interrupted while starting the nodes", e);
         }
     }
 
-    /** The nodes with which the run began, and the one that is starting if it was added later. */
+    /** Returns the configurations of the initial nodes, plus that of the given node if it was added later. */
     private List<Site> withAdded(Node node) {
         List<Site> all = new ArrayList<>(environment.sites());
         if (!environment.nodes().contains(node)) {
@@ -156,7 +161,7 @@ final class ContainerProvisioning implements Provisioning {
             return Long.parseLong(printed.split("\\s")[0]);
         } catch (NumberFormatException e) {
             throw new FaultException(
-                    "the data of " + dead + " is deleted; how much it was is not known: " + printed, e);
+                    "deleted the data of " + dead + ", but cannot parse its size from the output of du: " + printed, e);
         }
     }
 
@@ -184,7 +189,7 @@ final class ContainerProvisioning implements Provisioning {
                 .contains("replaced");
     }
 
-    /** Runs a line of shell on the node's data; it finds the files at the top. */
+    /** Runs a shell command with the node's data mounted. The given files are copied to {@code /}. */
     private String onData(Node node, String line, Path... files) {
         return factory.runOnce(
                 node, options.podImage(), List.of("bash", "-c", "shopt -s dotglob; " + line), List.of(files));
@@ -192,14 +197,14 @@ final class ContainerProvisioning implements Provisioning {
 
     private void requireDead(Node node) {
         if (environment.processes().state(node) != State.DEAD) {
-            throw new FaultException("the data of " + node + " must not be touched while it runs; kill it first");
+            throw new FaultException("cannot modify the data of " + node + " while it is running; kill it first");
         }
     }
 
     @Override
     public Optional<String> programRefusal(String program) {
         if (options.images().isEmpty()) {
-            return Optional.of("--image says what all nodes are made of; leave it out, or use --env local");
+            return Optional.of("--image fixes the image of every node; omit it, or use --env local");
         }
         try {
             var unused = options.images().get().apply(program);

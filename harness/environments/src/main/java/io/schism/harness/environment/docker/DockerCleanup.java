@@ -23,14 +23,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Removes what runs have made in the engine. It goes by label alone, so it also works for a run whose harness is gone. It waits for an engine
- * that is restarting. Safe for several threads.
+ * Removes the containers, networks and volumes of runs. Finds them by label, so it also works after the harness has
+ * died, and retries while the engine restarts. Thread-safe.
  */
 public final class DockerCleanup {
     static final String SIDECAR_SUFFIX = "-side";
     static final String TRACER_SUFFIX = "-clock";
 
-    /** Tells apart two harnesses whose runs have the same name, because they began in the same second with the same seed. */
+    /**
+     * Distinguishes two harness processes whose runs share a name because they started in the same second with the same
+     * seed.
+     */
     private static final String OWNER_LABEL = "io.schism.harness";
 
     private static final String OWNER = UUID.randomUUID().toString();
@@ -45,32 +48,31 @@ public final class DockerCleanup {
         this.client = engine.client();
     }
 
-    /** What a run is called in the engine, by the name of its directory. */
+    /** Converts the name of a run directory to the run's name in the engine. */
     public static String name(String directory) {
         return directory.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "-");
     }
 
     /**
-     * Removes the containers, networks and volumes of a run, whoever made them.
+     * Removes the containers, networks and volumes of a run, regardless of which harness process created them.
      *
      * @param run the {@link #name} of the run, or empty for all runs
-     * @return what was removed, in words
-     * @throws EnvironmentException when something could not be removed within a minute
+     * @return a description of each removed resource
+     * @throws EnvironmentException if a resource could not be removed within a minute
      */
     public List<String> remove(Optional<String> run) {
         return remove(
                 List.of(run.map(name -> DockerEngine.RUN_LABEL + "=" + name).orElse(DockerEngine.RUN_LABEL)));
     }
 
-    /** As {@link #remove(Optional)}, but only what this harness has made. */
+    /** Like {@link #remove(Optional)}, but removes only the resources that this process created. */
     void removeOwn(String run) {
         var unused = remove(List.of(DockerEngine.RUN_LABEL + "=" + run, OWNER_LABEL + "=" + OWNER));
     }
 
     private List<String> remove(List<String> labels) {
         CompletableFuture<List<String>> removed = new CompletableFuture<>();
-        // On a thread of its own: an engine that hangs never answers, and an interrupt of the caller must not stop the
-        // cleaning.
+        // Use a separate thread: a hung engine never responds, and interrupting the caller must not abort cleanup.
         Thread thread = DaemonThread.start("schism-cleanup", () -> tryFor(PATIENCE, labels, removed));
         boolean interrupted = false;
         try {
@@ -83,7 +85,7 @@ public final class DockerCleanup {
             }
         } catch (TimeoutException e) {
             thread.interrupt();
-            throw notRemoved("it does not answer", e);
+            throw notRemoved("the engine is not responding", e);
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw notRemoved(String.valueOf(cause.getMessage()), cause);
@@ -96,8 +98,8 @@ public final class DockerCleanup {
 
     private static EnvironmentException notRemoved(String why, Throwable cause) {
         return new EnvironmentException(
-                "could not remove what the run left in the container engine (" + why
-                        + "); run ./schism clean when it answers again",
+                "could not remove the run's containers, networks and volumes (" + why
+                        + "); run ./schism clean once the container engine responds",
                 cause);
     }
 
@@ -109,7 +111,7 @@ public final class DockerCleanup {
                 removeOnce(labels, gone);
                 removed.complete(gone);
             } catch (RuntimeException notNow) {
-                // docker-java wraps a refused connection in a plain RuntimeException: the engine may be starting again.
+                // The engine may be restarting. docker-java wraps a refused connection in a plain RuntimeException.
                 if (System.nanoTime() > deadline || !Polling.sleep(BETWEEN)) {
                     removed.completeExceptionally(notNow);
                 }
@@ -154,7 +156,7 @@ public final class DockerCleanup {
         return name.endsWith(SIDECAR_SUFFIX) ? 2 : 1;
     }
 
-    /** The labels by which the things of a run are found. */
+    /** Returns the labels that identify the resources of a run. */
     static Map<String, String> labels(String run) {
         return Map.of(DockerEngine.RUN_LABEL, run, OWNER_LABEL, OWNER);
     }
@@ -163,7 +165,7 @@ public final class DockerCleanup {
         try {
             removal.run();
         } catch (NotFoundException gone) {
-            return; // somebody else has just removed it
+            return; // removed concurrently
         } catch (DockerException e) {
             if (!String.valueOf(e.getMessage()).contains("already in progress")) {
                 throw e;

@@ -28,11 +28,11 @@ import org.testcontainers.dockerclient.TransportConfig;
 import org.testcontainers.utility.TestcontainersConfiguration;
 
 /**
- * The container engine, found the way Testcontainers finds it: {@code DOCKER_HOST}, the local socket, or a rootless one. Safe for several
- * threads.
+ * A connection to the container engine. Testcontainers locates the engine through {@code DOCKER_HOST}, the local socket
+ * or a rootless socket. Thread-safe.
  */
 public final class DockerEngine {
-    /** Says which run a container, network or volume belongs to; the value is the run's identity. */
+    /** The label whose value names the run that a container, network or volume belongs to. */
     static final String RUN_LABEL = "io.schism.run";
 
     private static final String RYUK_DISABLED = "TESTCONTAINERS_RYUK_DISABLED";
@@ -45,9 +45,9 @@ public final class DockerEngine {
     }
 
     /**
-     * Connects.
+     * Connects to the engine.
      *
-     * @throws EnvironmentException when there is no engine, or Testcontainers would wait for an image that cannot be had
+     * @throws EnvironmentException if no engine is available, or if Testcontainers would have to pull its Ryuk image
      */
     public static DockerEngine connect() {
         Optional<String> refusal = refusal();
@@ -57,9 +57,9 @@ public final class DockerEngine {
         return new DockerEngine(DockerClientFactory.lazyClient());
     }
 
-    /** Why there is no engine to be used and how to mend it, or empty when there is one. */
+    /** Returns why no engine is usable, with a hint, or empty if one is. */
     public static Optional<String> refusal() {
-        // Testcontainers would try an address where nothing listens for minutes.
+        // Reject a remote address first: Testcontainers retries an unreachable one for minutes.
         Optional<String> elsewhere =
                 Optional.ofNullable(System.getenv("DOCKER_HOST")).flatMap(EngineLimits::ofHost);
         if (elsewhere.isPresent()) {
@@ -76,20 +76,20 @@ public final class DockerEngine {
         } catch (IllegalStateException notFound) {
             return Optional.of(noEngine(String.valueOf(notFound.getMessage())));
         }
-        return Optional.of(noEngine("it does not answer"));
+        return Optional.of(noEngine("the engine is not responding"));
     }
 
     private static String noEngine(String why) {
-        return "no container engine can be used (" + why.lines().findFirst().orElse("")
+        return "no container engine is available (" + why.lines().findFirst().orElse("")
                 + "); start one (Debian: apt-get install docker.io; dockerd) or point DOCKER_HOST at it";
     }
 
-    /** The docker-java client. */
+    /** Returns the docker-java client. */
     public DockerClient client() {
         return client;
     }
 
-    /** What it cannot do because of where and how it runs. */
+    /** Returns the features that this engine cannot support because of where and how it runs. */
     public EngineLimits limits() {
         var info = client.infoCmd().exec();
         Object driver = info.getRawValues().get("CgroupDriver");
@@ -99,7 +99,7 @@ public final class DockerEngine {
                 driver == null ? "" : driver.toString());
     }
 
-    /** The engine's version and what it runs on, for the record. */
+    /** Returns the engine, API and kernel versions, to be stored with the run. */
     public String description() {
         var version = client.versionCmd().exec();
         return "Docker engine " + version.getVersion() + ", API " + version.getApiVersion() + ", kernel "
@@ -109,19 +109,19 @@ public final class DockerEngine {
     /**
      * Pulls an image if it is missing.
      *
-     * @throws EnvironmentException when it cannot be pulled; Testcontainers itself would try for minutes
+     * @throws EnvironmentException if the pull fails; Testcontainers on its own would retry for minutes
      */
     public void requireImage(String reference) {
         lacking(reference, PULLED).ifPresent(why -> {
-            throw new EnvironmentException("image " + reference + " is not in this engine and cannot be pulled (" + why
-                    + "); pull it by hand, or leave --image out and Schism builds one of this machine's programs");
+            throw new EnvironmentException("image " + reference + " is not available locally and cannot be pulled ("
+                    + why + "); pull it manually, or omit --image to build an image from local binaries");
         });
     }
 
     /**
-     * Pulls an image if it is missing. Returns why that failed, or empty when the image is there.
+     * Pulls an image if it is missing. Returns why the pull failed, or empty if the image is available.
      *
-     * @param answer how long to wait for a first answer of the registry
+     * @param answer the timeout for the registry's first response
      */
     public Optional<String> lacking(String reference, Duration answer) {
         try {
@@ -135,11 +135,11 @@ public final class DockerEngine {
     private Optional<String> pull(String reference, Duration answer) {
         try (Pull pull = client.pullImageCmd(reference).exec(new Pull())) {
             if (!pull.heard.await(answer.toMillis(), TimeUnit.MILLISECONDS)) {
-                return Optional.of("no registry has answered within " + answer.toSeconds() + " s");
+                return Optional.of("the registry did not respond within " + answer.toSeconds() + " s");
             }
             return pull.awaitCompletion(PULLED.toMillis(), TimeUnit.MILLISECONDS)
                     ? Optional.empty()
-                    : Optional.of("it did not come within " + PULLED.toMinutes() + " min");
+                    : Optional.of("the pull timed out after " + PULLED.toMinutes() + " min");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted while pulling image " + reference, e);
@@ -148,7 +148,7 @@ public final class DockerEngine {
         }
     }
 
-    /** Tells when the registry has given any answer, also that there is no such image. */
+    /** A pull callback that signals the registry's first response, including an error. */
     private static final class Pull extends PullImageResultCallback {
         private final CountDownLatch heard = new CountDownLatch(1);
 
@@ -172,13 +172,13 @@ public final class DockerEngine {
     }
 
     /**
-     * Runs a program of an image to its end, in a container without network and capabilities, which is removed afterwards.
+     * Runs a command to completion in a temporary container that has no network and no capabilities.
      *
-     * @return what it printed
-     * @throws EnvironmentException when it cannot be run, fails, or does not end in time
+     * @return the command's output
+     * @throws EnvironmentException if the command cannot be started, fails, or times out
      */
     public String ask(String image, List<String> command) {
-        String run = "question-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
+        String run = "query-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
         try {
             return new OneShotContainers(client, run)
                     .run(
@@ -195,20 +195,21 @@ public final class DockerEngine {
     }
 
     /**
-     * Why Testcontainers cannot be used with its reaper, or empty when it can. On first use it pulls the reaper's image, silently and for
-     * minutes. Only an environment variable prevents that (see its {@code ResourceReaper.instance}), so a running program cannot.
+     * Returns an error message if Testcontainers would have to pull the image of its Ryuk reaper, or empty otherwise.
      *
-     * @param disabled the value of the variable
-     * @param image the reaper's image
-     * @param present whether the engine has an image
+     * <p>That pull happens silently on first use and can block for minutes. Only an environment variable disables it
+     * (see {@code ResourceReaper.instance}), so the harness cannot do so at run time.
+     *
+     * @param disabled the value of {@code TESTCONTAINERS_RYUK_DISABLED}
+     * @param image the Ryuk image
+     * @param present tests whether the engine has an image
      */
     static Optional<String> reaperRefusal(@Nullable String disabled, String image, Predicate<String> present) {
         if (Boolean.parseBoolean(disabled) || present.test(image)) {
             return Optional.empty();
         }
-        return Optional.of(
-                "Testcontainers needs its reaper's image " + image + ", which this engine does not have; set "
-                        + RYUK_DISABLED + "=true (./schism does unless it is set), Schism cleans up by itself");
+        return Optional.of("Testcontainers needs the Ryuk image " + image + ", which the engine does not have; set "
+                + RYUK_DISABLED + "=true (the default in ./schism), since Schism does its own cleanup");
     }
 
     private static String ryukImage() {
@@ -216,7 +217,7 @@ public final class DockerEngine {
                 .getEnvVarOrProperty("ryuk.container.image", "testcontainers/ryuk:0.14.0");
     }
 
-    /** Uses a client of its own: that of Testcontainers would start the reaper first. */
+    /** Checks for an image with a separate client, because the Testcontainers client would start Ryuk first. */
     private static boolean present(String image) {
         TransportConfig place = DockerClientFactory.instance().getTransportConfig();
         try (DockerClient own = DockerClientProviderStrategy.getClientForConfig(place)) {
@@ -225,24 +226,24 @@ public final class DockerEngine {
         } catch (NotFoundException absent) {
             return false;
         } catch (DockerException | IOException e) {
-            throw new IllegalStateException("the engine does not answer: " + e.getMessage(), e);
+            throw new IllegalStateException("the engine is not responding: " + e.getMessage(), e);
         }
     }
 
     /**
-     * What an engine cannot do because of where and how it runs: each a reason and what to do, or empty where it can.
+     * The limitations of an engine. Each component is a reason with a hint, or empty if the feature is supported.
      *
      * @param clients why clients cannot reach the nodes
-     * @param mounts why nodes cannot use disks that are mounted on this machine
-     * @param control why containers can neither be frozen nor limited
+     * @param mounts why nodes cannot use file systems mounted on this host
+     * @param control why containers cannot be frozen or resource-limited
      */
     public record EngineLimits(Optional<String> clients, Optional<String> mounts, Optional<String> control) {
         /**
-         * Derives it from what an engine says about itself.
+         * Derives the limitations from the engine's address and {@code docker info}.
          *
-         * @param host its address
-         * @param security its security options, such as {@code name=rootless}
-         * @param cgroupDriver how it limits resources; {@code none} when it cannot
+         * @param host the engine's address
+         * @param security the engine's security options, such as {@code name=rootless}
+         * @param cgroupDriver the engine's cgroup driver, or {@code none} if it cannot limit resources
          */
         static EngineLimits of(URI host, List<String> security, String cgroupDriver) {
             boolean elsewhere = elsewhere(host);
@@ -252,43 +253,44 @@ public final class DockerEngine {
             return new EngineLimits(
                     elsewhere ? Optional.of(unreachable(host)) : Optional.empty(),
                     elsewhere
-                            ? Optional.of(
-                                    "the container engine at " + host
-                                            + " runs on another machine, which sees no disk that is mounted here; use one of this machine")
-                            : users.map(
-                                    option -> "the users of the container engine (" + option
-                                            + ") are not those of this machine and may not look into its mounts; use one that runs as root"),
+                            ? Optional.of("the container engine at " + host
+                                    + " runs on another machine and cannot see local mounts; use a local engine")
+                            : users.map(option -> "the container engine runs in a user namespace (" + option
+                                    + ") and cannot access this host's FUSE mounts; use an engine that runs as root"),
                     cgroupDriver.equals("none")
                             ? Optional.of(
-                                    "the container engine has no control groups (rootless on cgroup v1), so it can neither"
-                                            + " freeze a container nor hold its processor or memory back; use cgroup v2 with systemd, or one that"
+                                    "the container engine has no cgroups (rootless on cgroup v1), so it cannot freeze"
+                                            + " containers or limit their CPU and memory; use cgroup v2 with systemd, or an engine that"
                                             + " runs as root")
                             : Optional.empty());
         }
 
-        /** Why the engine at this address cannot be used, judged by the address alone; empty when it may be usable. */
+        /**
+         * Checks the address alone, without connecting. Returns why the engine is unusable, or empty if it may be
+         * usable.
+         */
         static Optional<String> ofHost(String address) {
             try {
                 URI host = new URI(address);
                 boolean shell = "ssh".equals(host.getScheme());
                 return shell || elsewhere(host) ? Optional.of(unreachable(host)) : Optional.empty();
             } catch (URISyntaxException malformed) {
-                return Optional.of(
-                        "DOCKER_HOST (" + address + ") is no address; write unix:///PATH or tcp://127.0.0.1:PORT");
+                return Optional.of("DOCKER_HOST (" + address
+                        + ") is not a valid address; use unix:///PATH or tcp://127.0.0.1:PORT");
             }
         }
 
-        /** Why clients cannot reach the nodes of an engine on another machine. */
+        /** Returns the message explaining why clients cannot reach the nodes of a remote engine. */
         static String unreachable(URI host) {
             return "the container engine at " + host
-                    + " runs on another machine, and nodes' ports are published on its loopback alone;"
-                    + " run Schism there, or use an engine of this machine";
+                    + " runs on another machine and publishes node ports only on that machine's loopback interface;"
+                    + " run Schism there, or use a local engine";
         }
 
         private static boolean elsewhere(URI host) {
             String name = host.getHost();
             if (name == null || "unix".equals(host.getScheme()) || "npipe".equals(host.getScheme())) {
-                return false; // a socket in this machine's file system
+                return false; // a local socket or named pipe
             }
             try {
                 return !InetAddress.getByName(name).isLoopbackAddress();

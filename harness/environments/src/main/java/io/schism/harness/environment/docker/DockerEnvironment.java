@@ -42,8 +42,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * Nodes as containers, each in a pod. Addresses, published ports, rules and data survive kill and restart of a node. Everything we make carries
- * the run's label, by which {@link #close} and {@code ./schism clean} remove it.
+ * Runs each node in a container, next to a sidecar that owns its network namespace. A node's address, published port,
+ * firewall rules and data survive kills and restarts. Every resource carries the run's label, which {@link #close} and
+ * {@code ./schism clean} use to remove it.
  */
 public final class DockerEnvironment implements Environment {
     private final DockerClient client;
@@ -53,7 +54,7 @@ public final class DockerEnvironment implements Environment {
     private final ContainerFactory factory;
     private final ExecutorService parallel;
     private final Map<Node, Pod> pods = new ConcurrentHashMap<>();
-    /** Completed with the reason when the nodes are gone for good; cancelled when the run ends. */
+    /** Completes with the reason if the nodes are permanently lost. Cancelled when the run ends. */
     private final CompletableFuture<String> lost = new CompletableFuture<>();
 
     private final List<Node> nodes;
@@ -101,18 +102,18 @@ public final class DockerEnvironment implements Environment {
     }
 
     /**
-     * Makes the network and the side containers of a run; the nodes themselves start later.
+     * Creates the network and the sidecars of a run, without starting the nodes.
      *
-     * @throws EnvironmentException when it cannot be done; nothing is left behind then
+     * @throws EnvironmentException if the setup fails; anything already created is removed
      */
     public static DockerEnvironment create(DockerEngine engine, DockerOptions options) {
         return create(engine, options, Optional.empty(), HostProcesses.ofThisMachine());
     }
 
     /**
-     * The same, with a disk for each node; the disks are closed with the environment.
+     * Creates an environment that gives each node a disk. Closing the environment closes the disks.
      *
-     * @throws EnvironmentException when it cannot be done; nothing is left behind then
+     * @throws EnvironmentException if the setup fails; anything already created is removed
      */
     public static DockerEnvironment create(DockerEngine engine, DockerOptions options, NodeDisks disks) {
         try {
@@ -123,7 +124,7 @@ public final class DockerEnvironment implements Environment {
         }
     }
 
-    /** The same, for tests that have an engine on another machine. */
+    /** Creates an environment with the given view of host processes, so that tests can simulate a remote engine. */
     static DockerEnvironment create(
             DockerEngine engine, DockerOptions options, Optional<NodeDisks> disks, HostProcesses host) {
         EngineLimits limits = engine.limits();
@@ -135,7 +136,7 @@ public final class DockerEnvironment implements Environment {
         try {
             return new DockerEnvironment(engine, options, disks, limits, host);
         } catch (RuntimeException e) {
-            // Any exception: docker-java has many, also for an interrupted thread.
+            // docker-java throws many exception types, including on interrupt, so clean up after any of them.
             new DockerCleanup(engine).removeOwn(options.run());
             throw e instanceof EnvironmentException
                     ? e
@@ -248,10 +249,10 @@ public final class DockerEnvironment implements Environment {
         var unused = lost.thenRun(listener);
     }
 
-    /** A side container only sleeps and never ends by itself. */
+    /** Explains the exit of a sidecar, which only sleeps and never exits on its own. */
     private static String gone(Node node) {
-        return "the side container of " + node
-                + " ended in mid-run: the container engine was restarted or stopped, or somebody removed the container";
+        return "the sidecar of " + node
+                + " exited during the run: the container engine was restarted or stopped, or the container was removed";
     }
 
     private void started(Node node) {
@@ -262,7 +263,7 @@ public final class DockerEnvironment implements Environment {
                 try {
                     clocks.prepare(node);
                 } catch (FaultException tooEarly) {
-                    return; // the clock fault tries again and reports the reason
+                    return; // the next clock fault retries and reports the error
                 }
             });
         }
@@ -290,7 +291,7 @@ public final class DockerEnvironment implements Environment {
         }
     }
 
-    /** Gives up on logs that an engine that hangs does not give in time. */
+    /** Saves the logs of all nodes, giving up after a timeout if the engine hangs. */
     private void saveLogs() {
         CompletableFuture<?>[] saved = pods.keySet().stream()
                 .map(node -> CompletableFuture.runAsync(() -> saveLog(node), parallel))
@@ -300,7 +301,7 @@ public final class DockerEnvironment implements Environment {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException lost) {
-            return; // the rest of the run still has to be removed
+            return; // cleanup must continue regardless
         }
     }
 
@@ -311,12 +312,15 @@ public final class DockerEnvironment implements Environment {
     Pod pod(Node node) {
         Pod pod = pods.get(node);
         if (pod == null) {
-            throw new EnvironmentException("no node " + node + " in this run; there are " + nodes);
+            throw new EnvironmentException("unknown node " + node + "; this run has " + nodes);
         }
         return pod;
     }
 
-    /** Waits for all nodes even when one fails, or a container could still be made after the clean-up. */
+    /**
+     * Runs a step for all nodes in parallel. Waits for all of them even if one fails, so that no container is created
+     * after cleanup.
+     */
     private void onEach(Consumer<Node> step) {
         try {
             CompletableFuture.allOf(nodes.stream()

@@ -6,16 +6,16 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Options of the environment of containers.
+ * Options of the Docker environment.
  *
- * @param run identity of the run; everything made carries it as a label
- * @param nodes how many nodes, from 1
- * @param image image of the nodes
- * @param podImage image of the side containers
- * @param inImage translates the command line for a program on this machine into the one for the image
- * @param logs folder of the run that receives one folder of logs a node
- * @param images the image for each program with which nodes may be restarted; empty when all nodes keep the first image
- * @param monotonicRefusal why the monotonic clock of the system that will run should be left alone, or empty
+ * @param run the run's name, attached as a label to every resource
+ * @param nodes the number of nodes, at least 1
+ * @param image the node image
+ * @param podImage the sidecar image
+ * @param inImage translates a local command line to its equivalent inside the image
+ * @param logs the directory that receives one log subdirectory per node
+ * @param images maps each binary that nodes may be restarted with to its image; empty if the image is fixed
+ * @param monotonicRefusal why the system's monotonic clock must not be skewed, or empty if it may be
  */
 public record DockerOptions(
         String run,
@@ -26,9 +26,9 @@ public record DockerOptions(
         Path logs,
         Optional<UnaryOperator<String>> images,
         Optional<String> monotonicRefusal) {
-    /** The port for clients inside the containers. */
+    /** The client port inside the containers. */
     static final int CLIENT_PORT = 2379;
-    /** The port for the other nodes inside the containers. */
+    /** The peer port inside the containers. */
     static final int PEER_PORT = 2380;
 
     public DockerOptions {

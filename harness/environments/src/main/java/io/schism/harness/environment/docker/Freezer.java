@@ -6,8 +6,8 @@ import com.github.dockerjava.api.exception.NotModifiedException;
 import io.schism.nemesis.FaultException;
 
 /**
- * Freezes containers by the engine's pause, which uses the kernel's freezer and no signals: a stopped process stays stopped. Safe for several
- * threads.
+ * Freezes containers with {@code docker pause}. This uses the cgroup freezer rather than signals, so a process stopped
+ * by SIGSTOP is still stopped after a thaw. Thread-safe.
  */
 final class Freezer {
     private final DockerClient client;
@@ -16,7 +16,7 @@ final class Freezer {
         this.client = client;
     }
 
-    /** Whether a container is frozen; false for none, {@code ""}. */
+    /** Returns whether a container is frozen. Returns false for an empty container ID. */
     boolean frozen(String container) {
         if (container.isEmpty()) {
             return false;
@@ -25,14 +25,14 @@ final class Freezer {
             return Boolean.TRUE.equals(
                     client.inspectContainerCmd(container).exec().getState().getPaused());
         } catch (DockerException e) {
-            throw failed("look at", container, e);
+            throw failed("inspect", container, e);
         }
     }
 
     /**
-     * Freezes a container that runs.
+     * Freezes a running container.
      *
-     * @return whether it was not frozen before
+     * @return false if it was already frozen
      */
     boolean freeze(String container) {
         if (frozen(container)) {
@@ -42,18 +42,18 @@ final class Freezer {
             client.pauseContainerCmd(container).exec();
             return true;
         } catch (NotModifiedException there) {
-            return false; // somebody else has just frozen it
+            return false; // frozen concurrently
         } catch (DockerException e) {
             throw failed("freeze", container, e);
         }
     }
 
-    /** Lets a container go on; does nothing when it is not frozen. */
+    /** Thaws a container. Idempotent. */
     void thaw(String container) {
         try {
             client.unpauseContainerCmd(container).exec();
         } catch (NotModifiedException there) {
-            return; // somebody else has just thawed it
+            return; // thawed concurrently
         } catch (DockerException e) {
             if (frozen(container)) {
                 throw failed("thaw", container, e);

@@ -12,9 +12,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The processes of containers in the process table of this machine, if the engine runs here. Looking there takes microseconds; asking the engine,
- * which starts {@code ps}, takes tens of milliseconds, and so does a signal through the engine. Where the engine is elsewhere or we are not root,
- * nothing can be seen from here, and the caller asks the engine. Safe for several threads.
+ * Inspects and signals container processes directly on the host. Reading {@code /proc} takes microseconds, whereas a
+ * signal or a {@code ps} through the engine takes tens of milliseconds.
+ *
+ * <p>If the engine is remote or the harness is not root, the processes are not visible, and callers fall back to the
+ * engine. Thread-safe.
  */
 final class HostProcesses implements AutoCloseable {
     private final boolean visible;
@@ -25,22 +27,23 @@ final class HostProcesses implements AutoCloseable {
         this.visible = visible;
     }
 
-    /** For an engine on this machine. */
+    /** Returns an instance for a local engine. */
     static HostProcesses ofThisMachine() {
         return new HostProcesses(true);
     }
 
-    /** Sees nothing, as when the engine is on another machine. */
+    /** Returns an instance that sees no processes, as with a remote engine. */
     static HostProcesses unseen() {
         return new HostProcesses(false);
     }
 
     /**
-     * Whether all threads of a process are stopped.
+     * Returns whether all threads of a process are stopped.
      *
-     * @param pid as the engine tells it
-     * @param pod whose container it is in; checked, because with an engine elsewhere another process may have that identifier here
-     * @return empty when the process cannot be seen from here
+     * @param pid the PID reported by the engine
+     * @param pod identifies the expected container; with a remote engine, the PID may belong to an unrelated local
+     *     process
+     * @return empty if the process is not visible from this host
      */
     Optional<Boolean> stopped(long pid, Pod pod) {
         try {
@@ -54,9 +57,9 @@ final class HostProcesses implements AutoCloseable {
     }
 
     /**
-     * Sends {@code STOP} or {@code CONT} to a process and its group.
+     * Sends {@code STOP} or {@code CONT} to a process and its process group.
      *
-     * @return whether it was sent; if not, the engine has to send it
+     * @return whether the signal was sent; if not, the caller must send it through the engine
      */
     synchronized boolean signal(String name, long pid, Pod pod) {
         try {
@@ -84,11 +87,11 @@ final class HostProcesses implements AutoCloseable {
     }
 
     /**
-     * Whether this line is the mount of {@code /etc/hosts} that the engine makes for all containers of the pod. For a rootless engine without
-     * control groups it is the only way to tell whose process this is.
+     * Returns whether a {@code mountinfo} line is the {@code /etc/hosts} mount that a node shares with its sidecar.
+     * With a rootless engine that has no cgroups, this is the only way to identify a process's container.
      */
     private static boolean hostsFileOf(String mount, Pod pod) {
-        String[] fields = mount.split(" ", 6); // number, parent, device, what is mounted, where
+        String[] fields = mount.split(" ", 6); // mount ID, parent ID, device, root, mount point
         return fields.length > 5
                 && fields[3].endsWith("/containers/" + pod.side() + "/hosts")
                 && fields[4].equals("/etc/hosts");

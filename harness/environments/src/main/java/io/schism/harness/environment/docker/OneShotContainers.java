@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** Runs programs to their end, each in a container of its own, without a network, which is removed afterwards. Safe for several threads. */
+/** Runs programs to completion, each in a temporary container without a network. Thread-safe. */
 final class OneShotContainers {
     private static final int SECONDS = 20;
 
@@ -28,13 +28,13 @@ final class OneShotContainers {
     }
 
     /**
-     * Runs a program to its end.
+     * Runs a program to completion.
      *
-     * @param who for whom it runs; part of the container's name and of messages
-     * @param rights the container's mounts and capabilities; it never gets a network
-     * @param files copied into its root directory
-     * @return what it printed
-     * @throws FaultException when it fails or does not end in time
+     * @param who a label, such as the node name, used in the container name and in messages
+     * @param rights supplies the container's mounts and capabilities; networking is always disabled
+     * @param files local files to copy into the container's root directory
+     * @return the program's output
+     * @throws FaultException if the program fails or times out
      */
     String run(String who, String image, List<String> command, Supplier<HostConfig> rights, List<Path> files) {
         String container = "";
@@ -59,7 +59,7 @@ final class OneShotContainers {
                     .awaitStatusCode(SECONDS, TimeUnit.SECONDS);
             String printed = ContainerLogs.all(client, container);
             if (status != 0) {
-                throw new FaultException(what + " failed with status " + status + ": "
+                throw new FaultException(what + " failed with exit code " + status + ": "
                         + printed.substring(printed.lastIndexOf('\n') + 1));
             }
             return printed;
@@ -73,7 +73,7 @@ final class OneShotContainers {
         }
     }
 
-    /** Removes a container by its name or identity, if it is there. */
+    /** Removes a container by name or ID, if it exists. */
     static void discard(DockerClient client, String container) {
         try {
             client.removeContainerCmd(container)
@@ -81,7 +81,7 @@ final class OneShotContainers {
                     .withRemoveVolumes(true)
                     .exec();
         } catch (NotFoundException gone) {
-            return; // it is gone already
+            return; // already removed
         } catch (DockerException e) {
             throw new FaultException("could not remove container " + container + ": " + e.getMessage(), e);
         }

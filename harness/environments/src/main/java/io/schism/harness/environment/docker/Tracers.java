@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Side containers that read and write the memory of nodes, for clock faults. Each node gets one when it is first needed, and a new one after each
- * restart, because a process namespace ends with its first process. Safe for several threads.
+ * Manages the tracer containers through which clock faults read and write the memory of nodes. A tracer is created on
+ * first use, and again after each restart of its node, because a PID namespace dies with its PID 1. Thread-safe.
  */
 final class Tracers {
     private final DockerClient client;
@@ -44,7 +44,10 @@ final class Tracers {
         this.pods = pods;
     }
 
-    /** Why memory cannot be reached like this here, or empty when it can; found out once, on the side container of a node. */
+    /**
+     * Returns why tracers cannot access process memory here, or empty if they can. Probes the node's sidecar once and
+     * caches the result.
+     */
     synchronized Optional<String> refusal(Node node) {
         if (!probed) {
             refusal = probe(node);
@@ -58,12 +61,12 @@ final class Tracers {
         try (Tracer tracer = new Tracer(factory.tracer(node + "-probe", side), 0)) {
             return VdsoProbe.refusal(new TracedProcess(pods.apply(node).in(side), 0, tracer.shell, freezer, host));
         } catch (EnvironmentException | FaultException e) {
-            return Optional.of("a side container with SYS_PTRACE cannot reach the memory of a node (" + e.getMessage()
-                    + "); use an engine that grants it, or leave clock faults out");
+            return Optional.of("a container with SYS_PTRACE cannot access the memory of a node (" + e.getMessage()
+                    + "); use an engine that grants SYS_PTRACE, or disable clock faults");
         }
     }
 
-    /** The node's process; {@code pid} tells it from an earlier one. */
+    /** Returns a handle to the node's process. A changed {@code pid} indicates a restart and replaces the tracer. */
     TargetProcess into(Node node, long pid) {
         String container = pods.apply(node).container();
         Tracer tracer = tracers.compute(node, (name, known) -> {
@@ -78,7 +81,7 @@ final class Tracers {
         return new TracedProcess(pods.apply(node), pid, tracer.shell, freezer, host);
     }
 
-    /** Ends the shells; the containers go with the run. */
+    /** Closes the shells. The containers are removed later, with the rest of the run. */
     void close() {
         tracers.values().forEach(tracer -> tracer.shell.close());
     }
@@ -92,7 +95,7 @@ final class Tracers {
             this.container = container;
             this.pid = pid;
             this.shell = new MachineShell(new ExecSession(
-                    client, container, "the container for clock faults", () -> {}, MachineShell.program()));
+                    client, container, "the tracer container for clock faults", () -> {}, MachineShell.program()));
         }
 
         @Override
@@ -103,9 +106,10 @@ final class Tracers {
     }
 
     /**
-     * The first process of a container, seen from a side container in its process namespace. Its memory is {@code /proc/1/mem}. It must be stopped
-     * from outside, because it ignores SIGSTOP from its own namespace: by a signal where it is visible on this machine, which takes a millisecond
-     * or two, else by the engine's freezer, which takes thirty.
+     * PID 1 of a container, as seen from a tracer in the same PID namespace. Its memory is {@code /proc/1/mem}.
+     *
+     * <p>PID 1 ignores SIGSTOP from its own namespace, so it must be stopped from outside: with a signal if it is
+     * visible on this host (1 to 2 ms), otherwise with {@code docker pause} (about 30 ms).
      */
     private static final class TracedProcess extends ShellProcess {
         private static final long STOPS_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -116,8 +120,8 @@ final class Tracers {
         private final HostProcesses host;
 
         /**
-         * @param pod whose container it is in
-         * @param pid the process as the engine's machine numbers it
+         * @param pod identifies the container of the process
+         * @param pid the PID on the engine's host
          */
         TracedProcess(Pod pod, long pid, MachineShell shell, Freezer freezer, HostProcesses host) {
             super(shell, 1);
@@ -150,7 +154,7 @@ final class Tracers {
 
         private void awaitStopped(Stopped stopped) throws IOException {
             long deadline = System.nanoTime() + STOPS_WITHIN_NANOS;
-            while (!host.stopped(pid, pod).orElse(true)) { // if it has ended, reading its memory fails
+            while (!host.stopped(pid, pod).orElse(true)) { // if the process has exited, the next memory read fails
                 if (System.nanoTime() > deadline) {
                     stopped.close();
                     throw new IOException(this + " did not stop within 5 s of SIGSTOP");

@@ -1,6 +1,7 @@
 /**
- * Nodes as containers: {@link io.schism.harness.environment.docker.DockerEnvironment}. Each node has a pod: a side container that lives as long as the
- * run and owns the network namespace, the address, the published port and NET_ADMIN. The node's own container joins it and has no privileges.
+ * Runs nodes as containers; see {@link io.schism.harness.environment.docker.DockerEnvironment}. Each node has a sidecar
+ * that lives for the whole run and owns the network namespace, the address, the published port and the NET_ADMIN
+ * capability. The node's own container joins that namespace and is unprivileged.
  */
 @NullMarked
 package io.schism.harness.environment.docker;

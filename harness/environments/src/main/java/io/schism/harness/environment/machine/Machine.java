@@ -2,16 +2,16 @@ package io.schism.harness.environment.machine;
 
 import io.schism.nemesis.target.Node;
 
-/** Where one node lives, as faults see it: a container, or a computer behind SSH. Safe for several threads. */
+/** The container or SSH host that runs one node, as used by faults. Thread-safe. */
 public interface Machine {
     Node node();
 
-    /** The address at which the other nodes reach it. */
+    /** Returns the address at which peers reach the node. */
     String address();
 
-    /** A shell with the rights to change its network. */
+    /** Returns a shell with the privileges to change the machine's network configuration. */
     MachineShell shell();
 
-    /** Starts one more program that stays open, with the same rights. */
+    /** Starts a long-running program with the same privileges as {@link #shell}. */
     ProgramSession open(String... program);
 }

@@ -3,34 +3,34 @@ package io.schism.harness.environment.machine;
 import io.schism.nemesis.FaultException;
 
 /**
- * A shell that stays open on a machine. In a container a command takes 2 to 4 ms; a new exec would take 50 to 90
- * (shared/research/containers.md, section 3d). Safe for several threads, one command at a time.
+ * A persistent shell on a machine. In a container, a command takes 2 to 4 ms this way, compared with 50 to 90 ms for a
+ * new {@code docker exec}. Thread-safe; commands run one at a time.
  */
 public final class MachineShell implements AutoCloseable {
-    private static final String MARK = "--schism-end-of-answer-";
+    private static final String MARK = "--schism-end-of-output-";
 
     private final ProgramSession session;
     private long number;
 
-    /** {@code session} is a bash that has just been started. */
+    /** Wraps a newly started bash session. */
     public MachineShell(ProgramSession session) {
         this.session = session;
     }
 
-    /** What starts the shell. */
+    /** Returns the command line that starts the shell. */
     public static String[] program() {
         return new String[] {"bash", "--norc", "--noprofile"};
     }
 
     /**
-     * Runs a command and returns what it printed on both streams, without the last line end.
+     * Runs a command and returns its combined stdout and stderr, without leading and trailing whitespace.
      *
-     * @throws FaultException when it fails or does not end in time
+     * @throws FaultException if the command fails or times out
      */
     public synchronized String run(String command) {
         String mark = MARK + ++number;
         StringBuilder answer = new StringBuilder();
-        // Saves the status before the echo, which adds a line end where the answer has none.
+        // Save the exit status first. The extra echo terminates output that lacks a final newline.
         session.send("{ " + command + "\n} 2>&1 </dev/null; STATUS=$?; echo; echo " + mark + " $STATUS\n");
         while (true) {
             String line = session.readLine(command);
@@ -42,7 +42,7 @@ public final class MachineShell implements AutoCloseable {
                 return text;
             }
             if (line.startsWith(MARK)) {
-                answer.setLength(0); // all that came before answers an earlier command, for which nobody waits any more
+                answer.setLength(0); // discard the late output of an abandoned command
             } else {
                 answer.append(line).append('\n');
             }

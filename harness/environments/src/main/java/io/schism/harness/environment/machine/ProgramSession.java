@@ -6,12 +6,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A program that stays open on a machine. It reads what it is sent and prints lines, with both of its output streams in one. The caller knows
- * which lines are an answer. Used by one thread at a time.
+ * A long-running program on a machine. The caller writes to its stdin and reads lines from its combined stdout and
+ * stderr, and is responsible for matching responses to requests. Not thread-safe.
  */
 public abstract class ProgramSession implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 20;
-    /** How many letters of a command a message shows. */
+    /** The maximum number of characters of a command to show in a message. */
     private static final int SHOWN = 60;
 
     private static final String HUNG_UP = "--schism-program-has-ended";
@@ -22,29 +22,29 @@ public abstract class ProgramSession implements AutoCloseable {
     private final StringBuilder partial = new StringBuilder();
 
     /**
-     * A session.
+     * Creates a session.
      *
-     * @param where the machine, for messages: {@code the side container of n1}
-     * @param onEnd run when the program ends, for whatever reason; must not block
+     * @param where a description of the machine for messages, such as {@code the sidecar of n1}
+     * @param onEnd called when the program exits for any reason; must not block
      */
     protected ProgramSession(String where, Runnable onEnd) {
         this.where = where;
         this.onEnd = onEnd;
     }
 
-    /** The machine, for messages. */
+    /** Returns a description of the machine, for messages. */
     public final String where() {
         return where;
     }
 
-    /** Sends text to its standard input; adds no line end. */
+    /** Writes text to the program's stdin, without appending a newline. */
     public abstract void send(String text);
 
-    /** Ends the program. Does nothing when the machine has gone, and the program with it. */
+    /** Terminates the program. Does nothing if the machine is already gone. */
     @Override
     public abstract void close();
 
-    /** Called by one thread with what the program has printed. */
+    /** Buffers output from the program. Subclasses must call this from a single thread. */
     protected final void printed(String text) {
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -57,33 +57,33 @@ public abstract class ProgramSession implements AutoCloseable {
         }
     }
 
-    /** Called when the program has ended, or cannot be reached any more. */
+    /** Signals that the program has exited or become unreachable. */
     protected final void ended() {
         lines.add(HUNG_UP);
         onEnd.run();
     }
 
     /**
-     * The next line it prints, without its end.
+     * Returns the next line of output, without its newline.
      *
-     * @param sent what it was sent, for messages
-     * @throws FaultException when it prints none in time, or has ended
+     * @param sent the pending command, for error messages
+     * @throws FaultException on timeout, or if the program has exited
      */
     public final String readLine(String sent) {
         try {
             String line = lines.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             if (line == null) {
                 throw new FaultException(
-                        where + " did not answer within " + TIMEOUT_SECONDS + " s to: " + shortened(sent));
+                        where + " did not respond within " + TIMEOUT_SECONDS + " s to: " + shortened(sent));
             }
             if (line.equals(HUNG_UP)) {
                 lines.add(HUNG_UP); // for the next caller
-                throw new FaultException(where + " has ended; it cannot do: " + shortened(sent));
+                throw new FaultException("the session with " + where + " has ended; cannot run: " + shortened(sent));
             }
             return line;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while talking to " + where, e);
+            throw new FaultException("interrupted while waiting for " + where, e);
         }
     }
 

@@ -7,18 +7,24 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/** A process whose memory is read and written through a shell on its machine. The shell reads files itself where it can, which is faster than a program. */
+/**
+ * A process whose memory is read and written through a shell on its machine. Uses shell builtins where possible,
+ * because they are faster than starting a program.
+ */
 public abstract class ShellProcess implements TargetProcess {
     private final MachineShell shell;
     private final String folder;
 
-    /** {@code pid} is its number as that shell sees it. */
+    /** Takes the PID as seen from the shell's PID namespace. */
     protected ShellProcess(MachineShell shell, long pid) {
         this.shell = shell;
         this.folder = "/proc/" + pid;
     }
 
-    /** Runs a command. Fails as reading a file would, so that callers see a process that has died meanwhile. */
+    /**
+     * Runs a command. Reports failure as an {@link IOException}, like a direct read of {@code /proc}, so that callers
+     * can handle a process that has died.
+     */
     protected final String run(String command) throws IOException {
         try {
             return shell.run(command);
@@ -32,7 +38,7 @@ public abstract class ShellProcess implements TargetProcess {
         String line =
                 run("while read -r line; do case $line in *'[vdso]') echo \"$line\";; esac; done <" + folder + "/maps");
         if (!line.endsWith("[vdso]")) {
-            throw new IOException(this + " has no vDSO; the kernel was started with vdso=0");
+            throw new IOException(this + " has no vDSO; the kernel was booted with vdso=0");
         }
         String[] ends = line.substring(0, line.indexOf(' ')).split("-", 2);
         return new AddressRange(Long.parseUnsignedLong(ends[0], 16), Long.parseUnsignedLong(ends[1], 16));
@@ -54,7 +60,7 @@ public abstract class ShellProcess implements TargetProcess {
         try {
             return Base64.getDecoder().decode(answer);
         } catch (IllegalArgumentException words) {
-            throw new IOException("memory of " + this + " cannot be read: " + answer, words);
+            throw new IOException("cannot read the memory of " + this + ": " + answer, words);
         }
     }
 
@@ -65,7 +71,7 @@ public abstract class ShellProcess implements TargetProcess {
                 + " iflag=fullblock oflag=seek_bytes conv=notrunc status=none)");
     }
 
-    /** The stopped process; closing the answer runs {@code release}. */
+    /** Returns a handle to the stopped process that runs {@code release} when closed. */
     protected final Stopped stoppedUntil(Runnable release) {
         return new StoppedUntilReleased(release);
     }
@@ -100,7 +106,7 @@ public abstract class ShellProcess implements TargetProcess {
             return Long.decode(line.substring(line.lastIndexOf(' ') + 1));
         } catch (NumberFormatException running) {
             throw new IOException(
-                    "a thread of " + this + " does not stand still although it was stopped: " + line, running);
+                    "a thread of " + this + " is still running after the process was stopped: " + line, running);
         }
     }
 }

@@ -1,5 +1,6 @@
 /**
- * The place where a node lives, whatever it is: {@link io.schism.harness.environment.machine.Machine}, and programs that stay open there.
+ * Shell access to the container or SSH host that runs a node. See
+ * {@link io.schism.harness.environment.machine.Machine}.
  */
 @NullMarked
 package io.schism.harness.environment.machine;

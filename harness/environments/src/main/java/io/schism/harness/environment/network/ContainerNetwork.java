@@ -16,13 +16,15 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * The network between containers. Links between nodes are impaired by the kernel's netem where the kernel has it. All else is done by the packet
- * filter and, where that is not enough, by a shaper program that gets the packets from the kernel. Cuts and resets are always rules of the
- * packet filter. Links of clients cannot use netem: it works on packets that leave a pod, and those of clients only arrive. Safe for
- * several threads.
+ * Impairs the network between containers. Thread-safe.
+ *
+ * <p>Partitions and connection resets always use packet filter rules. Other impairments of peer links use netem if the
+ * kernel has it. The remaining cases use the packet filter where it suffices, and otherwise a userspace shaper that
+ * reads packets from an NFQUEUE. Client links never use netem, because it only acts on packets that leave a sidecar,
+ * and the clients have no sidecar.
  */
 public final class ContainerNetwork implements NetworkControl, AutoCloseable {
-    /** A port of an old service that no container offers. */
+    /** The port of the discard protocol, on which no container listens. */
     private static final int DISCARD = 9;
 
     private final PacketFilter filter;
@@ -31,11 +33,11 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
     private final Probes probes;
 
     /**
-     * The network of a run.
+     * Creates the network control of a run.
      *
-     * @param gateway the address from which clients on the host come
-     * @param shaper the command that runs a shaper in a pod, without its arguments
-     * @param parallel runs the commands of several containers side by side
+     * @param gateway the source address of clients on the host
+     * @param shaper the command that runs a shaper in a sidecar, without arguments
+     * @param parallel runs commands in several containers concurrently
      */
     public ContainerNetwork(
             List<Node> nodes, Function<Node, ? extends Machine> pod, String gateway, String shaper, Executor parallel) {
@@ -51,31 +53,31 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
         this.probes = new Probes(pod, pods, DISCARD);
     }
 
-    /** Opens what cuts and probes need in the pod of a node, before they are needed. */
+    /** Opens the sessions for partitions and probes in a node's sidecar ahead of time. */
     public void prepareCuts(Node node) {
         probes.prepare(node);
         filter.prepare(node);
     }
 
-    /** Makes the pod of a node ready for packet faults. */
+    /** Prepares a node's sidecar for packet faults. */
     public void preparePackets(Node node) {
         if (netem.refusal().isPresent()) {
             shaper.prepare(node);
         }
     }
 
-    /** How packets are impaired here, and why not by netem where it is missing. */
+    /** Describes the mechanisms that impair packets, and why any are unavailable. */
     @Override
     public Optional<String> means() {
         return Optional.of(netem.refusal()
                 .map(why -> shaper.refusal()
-                                .map(none -> "packet filter alone, no queue for packets (" + none + ")")
-                                .orElse("packet filter, and a shaper on a queue for packets")
+                                .map(none -> "packet filter only, no NFQUEUE (" + none + ")")
+                                .orElse("packet filter and NFQUEUE shaper")
                         + "; no tc netem: " + why)
                 .orElse("tc netem between nodes"
                         + shaper.refusal()
-                                .map(none -> "; no queue for packets of clients: " + none)
-                                .orElse("; a shaper on a queue for packets of clients")));
+                                .map(none -> "; no NFQUEUE for client links: " + none)
+                                .orElse("; NFQUEUE shaper for client links")));
     }
 
     @Override
@@ -88,10 +90,10 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
     private Optional<String> shaperRefusal(PacketImpairment impairment) {
         return shaper.refusal()
                 .map(reason -> impairment.kind() + " needs tc netem ("
-                        + netem.refusal().orElse("which does not reach links of clients")
-                        + ") or a queue for packets, which is missing here (" + reason
+                        + netem.refusal().orElse("which cannot impair client links")
+                        + ") or NFQUEUE, which is unavailable (" + reason
                         + "); use a kernel with CONFIG_NET_SCH_NETEM, CONFIG_NFT_QUEUE or CONFIG_NETFILTER_XT_TARGET_NFQUEUE and an"
-                        + " engine that runs as root; --env local can delay links and limit their rate without");
+                        + " engine that runs as root, or use --env local for delays and rate limits");
     }
 
     @Override
@@ -137,14 +139,14 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
         return probes.probe(links);
     }
 
-    /** Ends the programs that stay open in the pods. */
+    /** Closes the sessions in the sidecars. */
     @Override
     public void close() {
         probes.close();
         filter.close();
     }
 
-    /** An impairment that is in force by two means. */
+    /** An impairment applied through two mechanisms. */
     private record Both(Imposed first, Imposed second) implements Imposed {
         @Override
         public long affected() {
@@ -156,7 +158,7 @@ public final class ContainerNetwork implements NetworkControl, AutoCloseable {
             return first.unit();
         }
 
-        /** Closes the second also when closing the first fails. */
+        /** Closes both parts, even if the first fails. */
         @Override
         public void close() {
             List<FaultException> failures = new ArrayList<>();

@@ -16,12 +16,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
-/** The machines of a run as network faults see them: addresses, and a shell in each. Safe for several threads. */
+/** The addresses and shells of a run's machines, as used by network faults. Thread-safe. */
 final class Machines {
-    /** What {@code tc} and {@code ip} print before a reason. */
+    /** The prefix of error messages from {@code tc} and {@code ip}. */
     private static final String ERROR = "Error: ";
 
-    /** How often an impairment is taken away that was put in place only partly. */
+    /** The maximum number of attempts to roll back a partially applied impairment. */
     private static final int TRIES = 5;
 
     private final List<Node> nodes;
@@ -31,11 +31,11 @@ final class Machines {
     private final Executor parallel;
 
     /**
-     * The machines of a run.
+     * Creates a view of a run's machines.
      *
-     * @param addresses the address at which the other nodes reach a node
-     * @param gateway the address from which clients on the host come
-     * @param parallel runs the commands of several machines side by side
+     * @param addresses maps a node to the address at which its peers reach it
+     * @param gateway the source address of clients on the host
+     * @param parallel runs commands on several machines concurrently
      */
     Machines(List<Node> nodes, Function<Node, String> addresses, Shells shells, String gateway, Executor parallel) {
         this.nodes = List.copyOf(nodes);
@@ -45,57 +45,58 @@ final class Machines {
         this.parallel = parallel;
     }
 
-    /** Runs commands in the network namespaces of nodes. Safe for several threads. */
+    /** Runs commands in the network namespaces of nodes. Thread-safe. */
     @FunctionalInterface
     interface Shells {
         /**
-         * Runs a command and returns what it printed.
+         * Runs a command and returns its output.
          *
-         * @throws FaultException when it fails or does not end in time
+         * @throws FaultException if the command fails or times out
          */
         String run(Node node, String command);
     }
 
     /**
-     * One end of a link, on the machine where its packets are filtered.
+     * A link, as seen from the machine that filters its packets.
      *
-     * @param outgoing whether they are filtered when they leave
-     * @param other the other end, which may be the clients
-     * @param address its address
+     * @param outgoing true to filter outgoing packets, false to filter incoming ones
+     * @param other the remote end of the link, which may be the clients
+     * @param address the address of the remote end
      */
     record End(boolean outgoing, Node other, String address) {}
 
-    /** All nodes, in order of name. */
+    /** Returns all nodes, sorted by name. */
     List<Node> nodes() {
         return nodes;
     }
 
     /**
-     * Where to filter the packets of these links: where they arrive, so that one direction can be impaired alone. Only packets to clients are
-     * filtered where they leave, because the clients' network is the host's own.
+     * Groups links by the node that filters their packets. Packets are filtered at the receiver, so that each direction
+     * can be impaired independently. Packets to clients are filtered at the sender instead, because clients use the
+     * host's network.
      */
     Map<Node, List<End>> ends(Collection<Link> links) {
         Map<Node, List<End>> ends = new TreeMap<>();
         for (Link link : links) {
             boolean toClients = link.to().equals(Node.CLIENTS);
-            Node where = toClients ? link.from() : link.to();
+            Node filterNode = toClients ? link.from() : link.to();
             Node other = toClients ? link.to() : link.from();
-            ends.computeIfAbsent(where, node -> new ArrayList<>()).add(new End(toClients, other, address(other)));
+            ends.computeIfAbsent(filterNode, node -> new ArrayList<>()).add(new End(toClients, other, address(other)));
         }
         return ends;
     }
 
-    /** The address of a node, or of the clients, on the run's network. */
+    /** Returns the address of a node, or of the clients, on the run's network. */
     String address(Node node) {
         return node.equals(Node.CLIENTS) ? gateway : addresses.apply(node);
     }
 
-    /** Runs a command on the machine of a node and returns what it printed. */
+    /** Runs a command on a node's machine and returns its output. */
     String run(Node node, String command) {
         return shells.run(node, command);
     }
 
-    /** The last line of what a command said when it failed, which is where programs put the reason. */
+    /** Extracts the error message from the last line of a failed command's output. */
     static String reason(FaultException failure) {
         String said = String.valueOf(failure.getMessage())
                 .lines()
@@ -103,15 +104,15 @@ final class Machines {
                 .reduce((first, last) -> last)
                 .orElse("no reason given")
                 .strip()
-                .replaceFirst("^fi: (no )?", ""); // the last line of the command that starts the shaper
+                .replaceFirst("^fi: (no )?", ""); // "fi" ends the script that starts the shaper
         int reason = said.lastIndexOf(ERROR);
         return reason < 0 ? said : said.substring(reason + ERROR.length());
     }
 
     /**
-     * Does something in several machines side by side and waits for all.
+     * Runs a step on several machines in parallel and waits for all of them.
      *
-     * @throws FaultException the first one, when it failed on some
+     * @throws FaultException the first failure, if any step fails
      */
     void onEach(Collection<Node> where, Consumer<Node> step) {
         try {
@@ -125,12 +126,13 @@ final class Machines {
     }
 
     /**
-     * Impairs all of these machines side by side, or none.
+     * Applies an impairment to all of the given machines in parallel, or to none.
      *
-     * @param put impairs one machine
-     * @param packets how many packets have been hit on one machine
-     * @param remove takes the impairment from one machine; also called where {@code put} failed or never ran, and again after it has failed
-     * @throws FaultException when it failed on one machine; it is on none then
+     * @param put applies the impairment to one machine
+     * @param packets returns the number of affected packets on one machine
+     * @param remove removes the impairment from one machine; must be idempotent, because it is retried after a failure
+     *     and also called where {@code put} failed or never ran
+     * @throws FaultException if any machine fails; the impairment is then rolled back on all of them
      */
     Imposed impose(Collection<Node> where, Consumer<Node> put, ToLongFunction<Node> packets, Consumer<Node> remove) {
         Everywhere imposed = new Everywhere(List.copyOf(where), packets, remove);
@@ -143,7 +145,10 @@ final class Machines {
         return imposed;
     }
 
-    /** Nobody else knows what was imposed, so it is tried again; a shell that was too slow often answers the next time. */
+    /**
+     * Rolls back with retries, because no caller holds a handle to heal it later. A shell that timed out often responds
+     * on the next attempt.
+     */
     private static void takeAway(Imposed imposed) {
         for (int tries = 1; true; tries++) {
             try {

@@ -14,30 +14,38 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * One use of the kernel's netem, in the words of {@code tc}.
+ * The configuration of one netem qdisc.
  *
- * @param arguments what {@code tc qdisc add} is given
- * @param share the share of packets that is sent through this netem, in a lane of their own ({@link NetemLanes}); empty where all packets of
- *     the link go through it ({@link NetemBands})
- * @param hits how many packets it has hit, from its counters
+ * @param arguments the arguments to {@code tc qdisc add}
+ * @param share the fraction of packets to redirect through this qdisc on a separate device ({@link NetemLanes}); empty
+ *     if all packets of the link pass through it ({@link NetemBands})
+ * @param hits derives the number of affected packets from the qdisc's counters
  */
 record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hits) {
-    /** Runs a command in a pod and returns what it printed; throws {@link io.schism.nemesis.FaultException} when the command fails. */
+    /**
+     * Runs a command on a machine and returns its output. Throws {@link io.schism.nemesis.FaultException} if the
+     * command fails.
+     */
     @FunctionalInterface
     interface Shell {
         String run(String command);
     }
 
-    /** The network device by which packets leave a pod. */
+    /** The network interface through which packets leave a sidecar. */
     static final String DEVICE = "eth0";
 
-    /** Large enough that netem never drops a packet for want of room. */
+    /** A queue limit so high that netem never drops a packet because the queue is full. */
     private static final String ROOM = "netem limit 100000";
-    /** The queue in front of a slow line; what does not fit is dropped, as a router does. */
+    /** A short queue for rate-limited links. As in a router, packets that do not fit are dropped. */
     private static final String NARROW = "netem limit 100";
-    /** With a rate, even one that never limits, netem keeps packets in order; without one, jitter would reorder them. */
+    /**
+     * Keeps jitter from reordering packets: netem preserves order when a rate is set, even one that is never reached.
+     */
     private static final String IN_ORDER = " rate 100gbit";
-    /** Does nothing to packets. {@code tc qdisc change} resets what is not named, except for these two. */
+    /**
+     * Passes packets unchanged. {@code tc qdisc change} resets omitted options, except for {@code corrupt} and
+     * {@code rate}.
+     */
     static final String NOTHING = ROOM + " corrupt 0%" + IN_ORDER;
 
     private static final long RANDOM = 4_294_963_256L; // SKF_AD_OFF + SKF_AD_RANDOM of linux/filter.h
@@ -60,7 +68,7 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
     }
 
     static Netem rate(LinkImpairment.Rate rate) {
-        return all(NARROW + " rate " + rate.bytesPerSecond() + "bps", Counters::arrived); // bps: bytes a second
+        return all(NARROW + " rate " + rate.bytesPerSecond() + "bps", Counters::arrived); // in tc, bps means bytes/s
     }
 
     static Netem duplicate(LinkImpairment.Duplicate duplicate) {
@@ -88,8 +96,8 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
     }
 
     /**
-     * Classic BPF bytecode that picks this share of the packets to an address at random. The program sees the whole frame, in which the
-     * destination address is at byte 30.
+     * Returns a classic BPF program that randomly matches the given fraction of the packets sent to an address. The
+     * program sees the whole Ethernet frame, in which the IPv4 destination is at offset 30.
      */
     static String bytecode(String address, double share) {
         long destination = 0;
@@ -101,17 +109,20 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
                 + ",6 0 0 4294967295,6 0 0 0";
     }
 
-    /** Runs these lines by tc in one go; stops and fails at the first that fails. */
+    /** Returns a command that runs the lines as one {@code tc} batch, and fails at the first error. */
     static String batch(List<String> lines) {
         return "tc -batch - <<'EOF'\n" + String.join("\n", lines) + "\nEOF";
     }
 
-    /** Runs all of these lines and never fails: what is already gone need not be removed. The caller checks what is left. */
+    /**
+     * Returns a command that runs the lines as one {@code tc} batch and ignores errors, since an object may already be
+     * gone. The caller must verify the removal.
+     */
     static String removal(List<String> lines) {
         return "tc -force -batch - <<'EOF' || true\n" + String.join("\n", lines) + "\nEOF";
     }
 
-    /** The smallest number from 1 that is not taken. */
+    /** Returns the smallest positive integer that is not taken. */
     static int free(IntPredicate taken) {
         return IntStream.iterate(1, number -> number + 1)
                 .filter(number -> !taken.test(number))
@@ -120,12 +131,12 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
     }
 
     /**
-     * What one netem has counted.
+     * The statistics of one netem qdisc.
      *
-     * @param sent packets that went through
-     * @param dropped packets that it lost or had no room for
-     * @param ahead packets that it let overtake others; tc calls them requeues
-     * @param waiting packets that are in it now, those in netems behind it included
+     * @param sent packets that passed through
+     * @param dropped packets dropped deliberately or because the queue was full
+     * @param ahead packets sent ahead of earlier ones, which tc reports as requeues
+     * @param waiting packets currently queued, including those in child qdiscs
      */
     record Counters(long sent, long dropped, long ahead, long waiting) {
         private static final Counters NONE = new Counters(0, 0, 0, 0);
@@ -138,7 +149,7 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
             return sent + waiting;
         }
 
-        /** Reads what {@code tc -s qdisc show dev …} printed; by the handle of the netem, as tc writes it. */
+        /** Parses the output of {@code tc -s qdisc show dev …}. The keys are qdisc handles as tc prints them. */
         static Map<String, Counters> parse(String listing) {
             Map<String, Counters> counters = new HashMap<>();
             Matcher found = NETEM.matcher(listing);
@@ -154,7 +165,7 @@ record Netem(String arguments, OptionalDouble share, ToLongFunction<Counters> hi
             return counters;
         }
 
-        /** The counters of one netem; zeros where it is not listed. */
+        /** Returns the counters of one qdisc, or zeros if it is not listed. */
         static Counters of(String handle, Map<String, Counters> listed) {
             return listed.getOrDefault(handle, NONE);
         }

@@ -14,14 +14,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The netems that all packets to a node go through: delay, reordering, loss, rate. The pod's network device gets a {@code prio} with one band for
- * each other node. Filters send packets to an impaired node into its band; all others stay in the first. A band holds one netem for each
- * impairment, one behind the other, so that all are in force and each has its own counters. A netem in the middle of the chain cannot be
- * removed: it is set to do nothing and removed together with those behind it. The {@code prio} goes with the last netem. Safe for several
- * threads, one change at a time.
+ * Manages the netem qdiscs that apply to all packets sent to a peer: delay, reordering, loss and rate limits.
+ *
+ * <p>The network device gets a root {@code prio} qdisc with one band per peer. Filters direct packets for an impaired
+ * peer into its band, and all other packets stay in the first band. Each band holds a chain with one netem per
+ * impairment, so that impairments combine and each has its own counters. A netem in the middle of a chain cannot be
+ * deleted, so it is turned into a no-op and deleted later with its children. The {@code prio} qdisc is deleted with the
+ * last netem.
+ *
+ * <p>Thread-safe; changes are serialized.
  */
 final class NetemBands {
-    /** How many nodes can have a band: a {@code prio} has 16, and the first is for all other packets. */
+    /** The maximum number of peers. A {@code prio} qdisc has 16 bands, and the first carries unimpaired traffic. */
     static final int MOST = 15;
 
     private static final String ROOT = "5c15:";
@@ -29,7 +33,7 @@ final class NetemBands {
             " root handle " + ROOT + " prio bands 16 priomap 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0";
     private static final String SHOW = "tc -s qdisc show dev ";
     private static final Pattern IMPAIRED = Pattern.compile(" (delay|loss|reorder|corrupt) ");
-    /** How often, every 20 ms, we look whether a netem that is to be removed is empty. */
+    /** The maximum number of polls, 20 ms apart, while waiting for a netem to drain before it is deleted. */
     private static final int LOOKS = 25;
 
     private final Netem.Shell shell;
@@ -38,10 +42,10 @@ final class NetemBands {
     private final Map<Integer, List<Stage>> chains = new TreeMap<>();
 
     /**
-     * The bands of one pod.
+     * Manages the bands of one network device.
      *
-     * @param shell runs commands in the pod
-     * @param bands the band of a node, by its address; from 2 to 16
+     * @param shell runs commands on the machine
+     * @param bands maps a peer's address to its band, from 2 to 16
      */
     NetemBands(Netem.Shell shell, String device, ToIntFunction<String> bands) {
         this.device = device;
@@ -49,7 +53,7 @@ final class NetemBands {
         this.bands = bands;
     }
 
-    /** One netem in a band. */
+    /** One netem qdisc in a band's chain. */
     private final class Stage {
         private final int band;
         private final int number;
@@ -72,9 +76,9 @@ final class NetemBands {
     }
 
     /**
-     * Sends all packets to these addresses through a netem until the answer is closed.
+     * Sends all packets for the given addresses through a netem until the returned handle is closed.
      *
-     * @throws FaultException when it could not be done; nothing is impaired then
+     * @throws FaultException if the setup fails; any partial changes are rolled back
      */
     synchronized Imposed impose(Netem netem, List<String> addresses) {
         List<String> lines = new ArrayList<>();
@@ -110,7 +114,9 @@ final class NetemBands {
         return chains.values().stream().flatMap(List::stream).anyMatch(stage -> stage.number == number);
     }
 
-    /** First lets new packets pass unimpaired, then waits for those that are still in the netems: removing a netem drops its packets. */
+    /**
+     * Stops impairing new packets, drains the qdiscs, and then deletes them. Deleting a qdisc drops its queued packets.
+     */
     private void remove(List<Stage> stages) {
         stages.forEach(stage -> stage.ended = true);
         List<String> lines = new ArrayList<>();
@@ -150,7 +156,7 @@ final class NetemBands {
         chains.values().removeIf(List::isEmpty);
     }
 
-    /** Waits half a second at most; packets still queued for a slow line are lost then. */
+    /** Waits up to 500 ms for the qdiscs to drain. Packets still queued on a rate-limited link after that are lost. */
     private void awaitEmpty(Collection<Stage> doomed) {
         String look = SHOW + device;
         for (int i = 0; i < LOOKS && !doomed.isEmpty(); i++) {
@@ -169,7 +175,7 @@ final class NetemBands {
                     || (all && line.contains(" " + ROOT + " "))
                     || (IMPAIRED.matcher(line).find() && ofAny(quiet, line));
             if (left) {
-                throw new FaultException("could not be taken away: " + line);
+                throw new FaultException("could not remove netem impairment: " + line);
             }
         }
     }
@@ -207,7 +213,7 @@ final class NetemBands {
             return "packets";
         }
 
-        /** Throws {@link FaultException} when some of it is still there; may be called again then. */
+        /** Throws {@link FaultException} if part of the impairment remains. The call can then be retried. */
         @Override
         public void close() {
             synchronized (NetemBands.this) {

@@ -20,9 +20,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Impairs links by netem on machines whose network card others use, too. The card's queue is never touched: a rule sends the packets of the run
- * through a device of ours (ifb), by the functions of {@code machine.sh}. One device has the {@link NetemBands}. Duplicated and damaged packets get
- * devices of their own, as in {@link NetemLanes}, and miss the bands. Safe for several threads.
+ * Impairs links with netem on hosts whose network interface also carries unrelated traffic.
+ *
+ * <p>The interface's own qdisc is never changed. Instead, nftables rules created by {@code machine.sh} redirect the
+ * run's packets through dedicated ifb devices. One device holds the {@link NetemBands}. Packets selected for
+ * duplication or corruption use separate devices, as in {@link NetemLanes}, and bypass the bands. Thread-safe.
  */
 final class NetemDetours {
     private static final String BANDS = "schism0";
@@ -33,14 +35,14 @@ final class NetemDetours {
     private final Map<Node, NetemBands> bands = new ConcurrentHashMap<>();
     private final Map<Node, Optional<String>> refusals = new ConcurrentHashMap<>();
 
-    /** The addresses that have a band, in order; nodes may join. */
+    /** The addresses that have a band, in band order. Grows as nodes join. */
     private final CopyOnWriteArrayList<String> banded = new CopyOnWriteArrayList<>();
 
     NetemDetours(Machines machines) {
         this.machines = machines;
     }
 
-    /** Why some machine cannot do it, or empty; found out once, by trying. */
+    /** Returns why netem is unsupported on some host, or empty if all hosts support it. Each host is probed once. */
     Optional<String> refusal() {
         return machines.nodes().stream()
                 .flatMap(node -> refusals.computeIfAbsent(node, this::tried).stream())
@@ -53,20 +55,20 @@ final class NetemDetours {
             toItself.begin();
             return Optional.empty();
         } catch (FaultException e) {
-            return Optional.of("the machine of " + node + " needs tc, and Linux 5.16 or newer with netem and ifb ("
+            return Optional.of("the host of " + node + " needs tc, and Linux 5.16 or newer with netem and ifb ("
                     + Machines.reason(e) + ")");
         }
     }
 
     /**
-     * Impairs these links until the answer is closed.
+     * Impairs the links until the returned handle is closed.
      *
-     * @throws FaultException when it could not be done; no link is impaired then
+     * @throws FaultException if the setup fails; any partial changes are rolled back
      */
     Imposed impose(Netem netem, Collection<Link> links) {
         if (links.stream()
                 .anyMatch(link -> link.from().equals(Node.CLIENTS) || link.to().equals(Node.CLIENTS))) {
-            throw new FaultException("over SSH the packets of clients can only be lost; leave the parameter links out");
+            throw new FaultException("over SSH, client links support only packet loss; omit the links parameter");
         }
         Map<Node, Detour> detours = new TreeMap<>();
         links.stream()
@@ -92,7 +94,7 @@ final class NetemDetours {
         return banded.indexOf(address) + 2;
     }
 
-    /** One impairment on the machine of a sender. */
+    /** One impairment on the sender's host. */
     private final class Detour implements AutoCloseable {
         private final String name = "schism" + numbers.incrementAndGet();
         private final Node sender;
@@ -121,7 +123,7 @@ final class NetemDetours {
         }
 
         private void send(String where) {
-            receivers.forEach(address -> run("detour " + chain(address) + " " + address + " " + where));
+            receivers.forEach(address -> run("redirect " + chain(address) + " " + address + " " + where));
         }
 
         private String chain(String address) {
@@ -137,10 +139,10 @@ final class NetemDetours {
                                     Netem.Counters.of("1", Netem.Counters.parse(run("tc -s qdisc show dev " + name))));
         }
 
-        /** The rules go first: packets that they send to a missing device are lost. */
+        /** Deletes the rules before the device, because packets redirected to a missing device are lost. */
         @Override
         public void close() {
-            receivers.forEach(address -> run("end_detour " + chain(address)));
+            receivers.forEach(address -> run("end_redirect " + chain(address)));
             Optional.ofNullable(inBands).ifPresent(Imposed::close);
             run("! ip link show " + name + " || ip link delete " + name);
         }

@@ -12,32 +12,36 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * The netems that only some packets go through: duplicates and corruption. Netem does not count either, and newer kernels refuse a netem that
- * duplicates beside another on the same device. So each impairment has a lane: a network device of its own (ifb). Filters pick packets at random
- * and send them there, its netem duplicates or corrupts every one, and then they go on through the bands. Safe for several threads, one change at
- * a time.
+ * Manages the netem qdiscs that apply to a fraction of the packets: duplication and corruption.
  *
- * <p>A packet goes through one lane at most, because the kernel does not classify it again when it comes back from the device. So with two lanes
- * in force, the second has its share of what the first leaves: with 20 % duplicated, corruption of 5 % hits 4 %. A lane that takes every packet
- * leaves none; the other fault then has no proof, and the run is unknown.
+ * <p>netem counts neither duplicated nor corrupted packets, and newer kernels reject a duplicating netem next to
+ * another netem on the same device. Each impairment therefore gets a <em>lane</em>: a dedicated ifb device whose netem
+ * duplicates or corrupts every packet. Filters redirect a random fraction of the packets to the lane, after which they
+ * continue through the {@link NetemBands}.
+ *
+ * <p>A packet passes through at most one lane, because the kernel does not reclassify it when it returns from the ifb
+ * device. A second lane thus sees only what the first one skips: with 20% duplication, 5% corruption affects 4% of the
+ * packets. If the first lane takes every packet, the second fault cannot be verified and the verdict is unknown.
+ *
+ * <p>Thread-safe; changes are serialized.
  */
 final class NetemLanes {
     private final Netem.Shell shell;
     private final Set<Integer> lanes = new TreeSet<>();
 
     /**
-     * The lanes of one pod.
+     * Manages the lanes of one sidecar.
      *
-     * @param shell runs commands in the pod
+     * @param shell runs commands in the sidecar
      */
     NetemLanes(Netem.Shell shell) {
         this.shell = shell;
     }
 
     /**
-     * Sends a share of the packets to these addresses through a netem until the answer is closed.
+     * Sends a fraction of the packets for the given addresses through a netem until the returned handle is closed.
      *
-     * @throws FaultException when it could not be done; nothing is impaired then
+     * @throws FaultException if the setup fails; any partial changes are rolled back
      */
     synchronized Imposed impose(Netem netem, List<String> addresses) {
         int lane = Netem.free(lanes::contains);
@@ -53,7 +57,7 @@ final class NetemLanes {
                     + Netem.bytecode(address, share) + "' action mirred egress redirect dev " + device(lane));
         }
         try {
-            // No address of its own, so that the kernel sends nothing through it by itself.
+            // Disable IPv6 address generation, so that the kernel sends no packets of its own through the device.
             shell.run("ip link add " + device(lane) + " type ifb && ip link set " + device(lane)
                     + " addrgenmode none && ip link set " + device(lane) + " up && " + Netem.batch(lines));
         } catch (FaultException e) {
@@ -67,7 +71,7 @@ final class NetemLanes {
         return "schism" + lane;
     }
 
-    /** Removes the filters before the device: packets that they send to a missing device are lost. */
+    /** Deletes the filters before the device, because packets redirected to a missing device are lost. */
     private void remove(int lane) {
         List<String> lines = new ArrayList<>();
         lines.add("filter del dev " + DEVICE + " egress protocol ip prio " + lane);
@@ -78,7 +82,8 @@ final class NetemLanes {
         shell.run("ip link del " + device(lane) + " || true");
         String left = shell.run("ip -o link show; tc filter show dev " + DEVICE + " egress 2>/dev/null || true");
         if (Pattern.compile("\\b" + device(lane) + "\\b").matcher(left).find()) {
-            throw new FaultException("could not be taken away: " + device(lane) + " in " + left);
+            throw new FaultException(
+                    "could not remove netem impairment: " + device(lane) + " is still listed in " + left);
         }
         lanes.remove(lane);
     }
@@ -109,7 +114,7 @@ final class NetemLanes {
             return "packets";
         }
 
-        /** Throws {@link FaultException} when some of it is still there; may be called again then. */
+        /** Throws {@link FaultException} if part of the impairment remains. The call can then be retried. */
         @Override
         public void close() {
             synchronized (NetemLanes.this) {

@@ -17,8 +17,8 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Impairs links between nodes by the kernel's netem. Netem works on packets that leave, so a link is impaired in the sender's pod, and each
- * direction alone. Safe for several threads.
+ * Impairs links between nodes with netem. Since netem acts on outgoing packets, each direction of a link is impaired
+ * separately, in the sender's sidecar. Thread-safe.
  */
 final class NetemLinks {
     private static final String PROBE = "schismprobe";
@@ -27,13 +27,15 @@ final class NetemLinks {
     private final Machines pods;
     private final ConcurrentMap<Node, NetemBands> bands = new ConcurrentHashMap<>();
     private final ConcurrentMap<Node, NetemLanes> lanes = new ConcurrentHashMap<>();
-    private @Nullable String refusal; // empty when there is none
+    private @Nullable String refusal; // null until probed, empty if supported
 
     NetemLinks(Machines pods) {
         this.pods = pods;
     }
 
-    /** Why the kernel of the pods has no netem for us, or empty when it has; found out once, by trying. */
+    /**
+     * Returns why netem is unsupported in the sidecars, or empty if it is supported. Probes once and caches the result.
+     */
     synchronized Optional<String> refusal() {
         String known = refusal;
         if (known == null) {
@@ -46,7 +48,7 @@ final class NetemLinks {
     private String probe() {
         int nodes = pods.nodes().size();
         if (nodes > NetemBands.MOST) {
-            return "it has room for " + NetemBands.MOST + " nodes, and there are " + nodes;
+            return "netem faults support at most " + NetemBands.MOST + " nodes, but the run has " + nodes;
         }
         try {
             pods.run(pods.nodes().get(0), probeCommand());
@@ -56,7 +58,7 @@ final class NetemLinks {
         }
     }
 
-    /** Makes one of everything we use on a device without traffic, and removes it. */
+    /** Returns a command that tries every required qdisc and filter type on a temporary device. */
     static String probeCommand() {
         String on = "dev " + PROBE + " ";
         Netem delay = Netem.delay(new LinkImpairment.Delay(Duration.ofMillis(1), Duration.ZERO, 0));
@@ -73,9 +75,9 @@ final class NetemLinks {
     }
 
     /**
-     * Impairs these links until the answer is closed.
+     * Impairs the links until the returned handle is closed.
      *
-     * @throws FaultException when it could not be done; no link is impaired then
+     * @throws FaultException if the setup fails; any partial changes are rolled back
      */
     Imposed impose(Netem netem, Collection<Link> links) {
         Map<Node, List<String>> receivers = new TreeMap<>();
@@ -102,7 +104,7 @@ final class NetemLinks {
                 .impose(netem, receivers);
     }
 
-    /** From 2: the first band is for packets to everybody else. */
+    /** Returns the band of a peer. Numbering starts at 2, because band 1 carries unimpaired traffic. */
     private int band(String address) {
         List<String> addresses = pods.nodes().stream().map(pods::address).toList();
         return addresses.indexOf(address) + 2;

@@ -18,11 +18,12 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * Rules of the packet filter on each machine. Each impairment has chains of its own, with the same names on all machines, in a
- * table of ours: healing deletes these chains and nothing else. Safe for several threads.
+ * Manages nftables rules on each machine. Each impairment has its own chains in the {@code schism} table, with the same
+ * names on all machines, and healing deletes only those chains. Thread-safe.
  *
- * <p>The rules go to an {@code nft -i} that stays open on each machine: a change takes a few milliseconds instead of the 25 of starting nft, and
- * on two processors five containers would take their 25 one after the other. Where that session does not work, nft is started for each change.
+ * <p>Rules are sent to a persistent {@code nft -i} session on each machine. A change then takes a few milliseconds,
+ * rather than the 25 ms needed to start nft, which adds up when five containers share two CPUs. If the session does not
+ * work, nft is started for each change.
  */
 final class PacketFilter {
     private static final String TABLE = "schism";
@@ -30,31 +31,31 @@ final class PacketFilter {
 
     private final Function<Node, ? extends Machine> machine;
     private final Machines machines;
-    private final Function<End, List<String>> packets;
+    private final Function<End, List<String>> matchers;
     private final AtomicInteger numbers = new AtomicInteger();
     private final Map<Node, Optional<NftSession>> sessions = new ConcurrentHashMap<>();
 
     /**
-     * Rules on these machines.
+     * Creates a packet filter for the given machines.
      *
-     * @param packets tells the packets from, or to, an end: conditions of which a packet fulfils one at most
+     * @param matchers returns mutually exclusive nftables match expressions for the packets of a link
      */
-    PacketFilter(Function<Node, ? extends Machine> machine, Machines machines, Function<End, List<String>> packets) {
+    PacketFilter(Function<Node, ? extends Machine> machine, Machines machines, Function<End, List<String>> matchers) {
         this.machine = machine;
         this.machines = machines;
-        this.packets = packets;
+        this.matchers = matchers;
     }
 
-    /** Opens the session of a machine, so that its first change takes no longer than the others. */
+    /** Opens a machine's session ahead of time, so that its first change is as fast as later ones. */
     void prepare(Node node) {
         var unused = session(node);
     }
 
     /**
-     * Applies a rule to the packets of these links until the answer is closed.
+     * Applies a rule to the packets of the links until the returned handle is closed.
      *
-     * @param rule what happens to a packet: {@code counter drop}
-     * @throws FaultException when it could not be done; no rule is left then
+     * @param rule the nftables statement for matching packets, such as {@code counter drop}
+     * @throws FaultException if the setup fails; any partial changes are rolled back
      */
     Imposed impose(String rule, Collection<Link> links) {
         String chain = "i" + numbers.incrementAndGet();
@@ -64,7 +65,7 @@ final class PacketFilter {
                 node -> {
                     List<String> statements = new ArrayList<>(chains(chain));
                     for (End end : ends.getOrDefault(node, List.of())) {
-                        for (String condition : packets.apply(end)) {
+                        for (String condition : matchers.apply(end)) {
                             statements.add("add rule inet " + TABLE + " " + chain + (end.outgoing() ? "o " : " ")
                                     + condition + " " + rule);
                         }
@@ -73,7 +74,7 @@ final class PacketFilter {
                 },
                 node -> packets(node, chain),
                 node -> {
-                    // First added, so that deleting them cannot fail where they are missing.
+                    // Add the chains first, so that deleting them succeeds even if they were missing.
                     List<String> statements = new ArrayList<>(chains(chain));
                     statements.add("delete chain inet " + TABLE + " " + chain);
                     statements.add("delete chain inet " + TABLE + " " + chain + "o");
@@ -81,7 +82,7 @@ final class PacketFilter {
                 });
     }
 
-    /** Makes the table and the two chains of an impairment where they are missing. */
+    /** Returns statements that create the table and an impairment's input and output chains, if missing. */
     private static List<String> chains(String chain) {
         return List.of("add table inet " + TABLE, base(chain, "input"), base(chain + "o", "output"));
     }
@@ -91,7 +92,7 @@ final class PacketFilter {
                 + " priority -300; policy accept; }";
     }
 
-    /** All packets from, or to, the address of this end. */
+    /** Matches all packets from or to the remote address of the link. */
     static List<String> ofAddress(End end) {
         return List.of((end.outgoing() ? "ip daddr " : "ip saddr ") + end.address());
     }
@@ -106,7 +107,7 @@ final class PacketFilter {
                 .sum();
     }
 
-    /** Makes all of these changes or none. */
+    /** Applies the statements atomically. */
     private void change(Node node, List<String> statements) {
         Optional<NftSession> nft = session(node);
         if (nft.isPresent()) {
@@ -127,14 +128,14 @@ final class PacketFilter {
         });
     }
 
-    /** Ends the sessions. The rules go with the machines. */
+    /** Closes the sessions. The rules are removed when the machines are cleaned up. */
     void close() {
         sessions.values().forEach(nft -> nft.ifPresent(NftSession::close));
     }
 
-    /** An {@code nft -i}: it reads a line, makes all changes in it together, and prints nothing unless it failed. */
+    /** An {@code nft -i} session. It applies each input line atomically and prints only errors. */
     private static final class NftSession {
-        private static final String MARK = "schism_end_of_answer_";
+        private static final String MARK = "schism_end_of_output_";
 
         private final ProgramSession nft;
         private long number;
@@ -143,11 +144,13 @@ final class PacketFilter {
             this.nft = nft;
         }
 
-        /** Whether we can read its answers: they depend on the line editor it was built with. */
+        /**
+         * Returns whether the session's output can be parsed, which depends on the line editor that nft was built with.
+         */
         boolean understood() {
             try {
-                var unused =
-                        answer("list ruleset inet"); // the first answer may begin with complaints about the terminal
+                // The first response may start with warnings about the terminal.
+                var unused = answer("list ruleset inet");
                 return answer("list ruleset inet").isEmpty();
             } catch (FaultException other) {
                 return false;
@@ -161,7 +164,10 @@ final class PacketFilter {
             }
         }
 
-        /** Sends the statements and then asks for a table that does not exist: the complaint about that table ends the answer. */
+        /**
+         * Sends the statements and returns any error output. Then lists a nonexistent table, whose error marks the end
+         * of the response.
+         */
         private synchronized String answer(String statements) {
             String end = "list table inet " + MARK + ++number;
             nft.send(statements + "\n" + end + "\n");
@@ -170,7 +176,7 @@ final class PacketFilter {
             while (true) {
                 String line = nft.readLine(statements);
                 if (line.equals(end)) {
-                    return complaint.toString(); // without the previous line, which is about the missing table
+                    return complaint.toString(); // drop the previous line: it is the marker's error
                 }
                 if (!line.chars().allMatch(c -> c == '^' || c == '~' || Character.isWhitespace(c))) {
                     complaint

@@ -4,13 +4,13 @@ import io.schism.nemesis.target.LinkImpairment;
 import java.util.Optional;
 
 /**
- * How packets are impaired by each of the three means a pod has. This is the only place among the containers that tells the kinds of
- * impairments apart.
+ * Maps a {@link LinkImpairment} to each of the three mechanisms that can apply it. The rest of this package does not
+ * distinguish between kinds of impairment.
  *
  * @param kind the impairment's name, for messages
- * @param rule what a rule of the packet filter does to a packet; empty where the filter cannot do it
- * @param netem what the kernel's netem does; empty where it cannot do it
- * @param shaper the order for {@link io.schism.harness.shaper.Shaper}; empty where it is not needed
+ * @param rule the nftables statement, or empty if the packet filter cannot apply the impairment
+ * @param netem the netem configuration, or empty if netem cannot apply it
+ * @param shaper the arguments for {@link io.schism.harness.shaper.Shaper}, or empty if the shaper is not needed
  */
 record PacketImpairment(String kind, Optional<String> rule, Optional<Netem> netem, Optional<String> shaper) {
     private static final int PERMYRIAD = 10_000;
@@ -49,7 +49,7 @@ record PacketImpairment(String kind, Optional<String> rule, Optional<Netem> nete
         if (impairment instanceof LinkImpairment.Rate rate) {
             return shaped(rate, Netem.rate(rate), String.valueOf(rate.bytesPerSecond()));
         }
-        throw new IllegalArgumentException("containers do not know the impairment " + impairment.kind());
+        throw new IllegalArgumentException("unsupported link impairment: " + impairment.kind());
     }
 
     private static PacketImpairment byRule(LinkImpairment impairment, String rule) {

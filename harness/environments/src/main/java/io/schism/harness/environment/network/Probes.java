@@ -17,9 +17,9 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
 
 /**
- * Probes from machine to machine: a connection to a port on which nothing listens. The other kernel refuses it at once, whatever the node's process is
- * doing; no answer means that the link is cut. Probes have a shell of their own on each machine, so that rules need not wait for them. Safe for
- * several threads.
+ * Probes links by connecting to a closed port. The remote kernel refuses the connection immediately, whatever state the
+ * node's process is in, so a timeout means that the link is down. Probes use a separate shell on each machine, so that
+ * they do not delay rule changes. Thread-safe.
  */
 final class Probes {
     private static final String PATIENCE_SECONDS = "0.4";
@@ -29,19 +29,19 @@ final class Probes {
     private final int port;
     private final ConcurrentMap<Node, MachineShell> shells = new ConcurrentHashMap<>();
 
-    /** {@code port} is one on which nothing listens. */
+    /** Takes a port on which nothing listens. */
     Probes(Function<Node, ? extends Machine> machine, Machines machines, int port) {
         this.machine = machine;
         this.machines = machines;
         this.port = port;
     }
 
-    /** Opens the shell on the machine of a node before it is needed. */
+    /** Opens the shell on a node's machine ahead of time. */
     void prepare(Node node) {
         shell(node);
     }
 
-    /** Sends one probe for each pair of nodes at the ends of these links; empty when there is no such pair. */
+    /** Sends one probe per pair of nodes that the links connect. Returns empty if there are only client links. */
     Optional<ProbeAnswers> probe(Collection<Link> links) {
         Map<Node, List<Link>> pairs = pairs(links);
         if (pairs.isEmpty()) {
@@ -77,17 +77,20 @@ final class Probes {
         return bySender;
     }
 
-    /** A script that prints one line for each link: its index and, when the probe was answered, the microseconds that took. */
+    /**
+     * Returns a script that prints one line per link: its index and, if the probe got a response, the round-trip time
+     * in microseconds.
+     */
     private String script(List<Link> links) {
         StringBuilder script = new StringBuilder();
         for (int i = 0; i < links.size(); i++) {
             script.append("timeout ")
                     .append(PATIENCE_SECONDS)
-                    .append(" bash -c 'a=${EPOCHREALTIME/./}; said=$( { exec 3<>/dev/tcp/")
+                    .append(" bash -c 'a=${EPOCHREALTIME/./}; error=$( { exec 3<>/dev/tcp/")
                     .append(machines.address(links.get(i).to()))
                     .append('/')
                     .append(port)
-                    .append("; } 2>&1 ); b=${EPOCHREALTIME/./}; case $said in *refused*|\"\") echo ")
+                    .append("; } 2>&1 ); b=${EPOCHREALTIME/./}; case $error in *refused*|\"\") echo ")
                     .append(i)
                     .append(" $((b-a));; *) exit 1; esac' || echo ")
                     .append(i)

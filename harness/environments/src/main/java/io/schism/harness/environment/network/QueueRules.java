@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The commands that send the packets of some links to the shaper's queue, each impairment in chains of its own, so that removing them touches
- * nothing else. Packets pass when no shaper takes them from the queue. The shaper marks the packets it has seen, and marked packets are not
- * queued again. Which of the two programs works depends on how the kernel was built.
+ * Builds the commands that send the packets of selected links to the shaper's NFQUEUE. The kernel configuration
+ * determines which backend works.
+ *
+ * <p>Each impairment has its own chains, so removing one does not affect the others. Packets bypass the queue if no
+ * shaper is listening. The shaper marks the packets it has processed, and marked packets are not queued again.
  */
 enum QueueRules {
-    /** The newer packet filter; needs {@code CONFIG_NFT_QUEUE}. */
+    /** Uses nftables. Requires {@code CONFIG_NFT_QUEUE}. */
     NFT {
         @Override
         String add(String chain, List<End> ends) {
@@ -24,7 +26,7 @@ enum QueueRules {
 
         @Override
         String remove(String chain) {
-            // First added, so that deleting them cannot fail where they are missing.
+            // Add the chains first, so that deleting them succeeds even if they were missing.
             return nft("add table inet " + TABLE + chains(chain) + "\ndelete chain inet " + TABLE + " " + chain
                     + "\ndelete chain inet " + TABLE + " " + chain + "o");
         }
@@ -42,7 +44,7 @@ enum QueueRules {
             return "nft -f - <<'EOF'\n" + script + "\nEOF";
         }
     },
-    /** The older packet filter; needs {@code CONFIG_NETFILTER_XT_TARGET_NFQUEUE}. One restore is one atomic change. */
+    /** Uses legacy iptables, where each restore is atomic. Requires {@code CONFIG_NETFILTER_XT_TARGET_NFQUEUE}. */
     IPTABLES {
         @Override
         String add(String chain, List<End> ends) {
@@ -71,16 +73,16 @@ enum QueueRules {
         }
     };
 
-    /** The number of the shaper's queue. Every pod has its own queues. */
+    /** The shaper's queue number. Queue numbers are local to each network namespace. */
     static final int QUEUE = 23;
-    /** The mark of packets that the shaper has seen. */
+    /** The firewall mark of packets that the shaper has processed. */
     static final int MARK = 0x5c15;
 
     private static final String TABLE = "schism";
 
-    /** The command that begins to queue packets from, or to, these ends. */
+    /** Returns the command that starts queueing the packets of the given links. */
     abstract String add(String chain, List<End> ends);
 
-    /** The command that removes these rules; does nothing where there are none. */
+    /** Returns an idempotent command that removes the rules. */
     abstract String remove(String chain);
 }

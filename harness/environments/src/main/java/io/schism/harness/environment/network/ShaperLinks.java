@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Impairs links by {@link io.schism.harness.shaper.Shaper}, a program in each pod: rules send it the packets of the links concerned. It starts
- * when it is first needed. When it dies, packets pass unimpaired. Safe for several threads.
+ * Impairs links with a {@link io.schism.harness.shaper.Shaper} process in each sidecar, to which firewall rules send
+ * the affected packets. The shaper starts on first use. If it dies, packets pass unimpaired. Thread-safe.
  */
 final class ShaperLinks {
-    /** Addresses without traffic (RFC 5737), to try whether a rule can be made. */
+    /** Links to an unused address (RFC 5737), for probing whether rules can be created. */
     private static final List<End> NOBODY =
             List.of(new End(false, Node.CLIENTS, "192.0.2.1"), new End(true, Node.CLIENTS, "192.0.2.1"));
 
@@ -28,9 +28,9 @@ final class ShaperLinks {
     private @Nullable Support support;
 
     /**
-     * Shapers over the pods of a run.
+     * Manages the shapers of a run.
      *
-     * @param program the command that runs a shaper in a pod, without its arguments
+     * @param program the command that runs a shaper in a sidecar, without arguments
      */
     ShaperLinks(Machines pods, String program) {
         this.pods = pods;
@@ -38,14 +38,17 @@ final class ShaperLinks {
     }
 
     /**
-     * What was found out by trying in one pod.
+     * The result of probing one sidecar for NFQUEUE support.
      *
-     * @param rules which rules send packets to the shaper
-     * @param refusal why none do, or an empty string
+     * @param rules the backend that works
+     * @param refusal why no backend works, or an empty string
      */
     private record Support(QueueRules rules, String refusal) {}
 
-    /** Why the kernel of the pods gives no packets to a shaper, or empty when it does; found out once, by trying. */
+    /**
+     * Returns why the shaper is unsupported in the sidecars, or empty if it is supported. Probes once and caches the
+     * result.
+     */
     Optional<String> refusal() {
         return Optional.of(support().refusal).filter(reason -> !reason.isEmpty());
     }
@@ -79,36 +82,36 @@ final class ShaperLinks {
         return new Support(QueueRules.IPTABLES, reasons.toString());
     }
 
-    /** Starts the shaper in the pod of a node before it is needed. */
+    /** Starts the shaper in a node's sidecar ahead of time. */
     void prepare(Node node) {
         if (refusal().isEmpty()) {
             start(node);
         }
     }
 
-    /** Does nothing where one runs. The shaper ends with the shell, which holds its standard input. */
+    /** Starts the shaper unless it is already running. It exits with the shell, which holds its stdin. */
     private void start(Node node) {
         pods.run(
                 node,
                 "if ! kill -0 \"${SHAPER_PID:-none}\" 2>/dev/null; then\ncoproc SHAPER { exec " + program + " "
                         + QueueRules.QUEUE + " " + QueueRules.MARK + " 2>/tmp/shaper.log; }\n"
-                        + "read -r -t 15 -u \"${SHAPER[0]}\" answer || { cat /tmp/shaper.log; false; }\n"
-                        + "[ \"$answer\" = ok ] || { echo \"$answer\"; kill \"$SHAPER_PID\" 2>/dev/null; false; }\nfi");
+                        + "read -r -t 15 -u \"${SHAPER[0]}\" response || { cat /tmp/shaper.log; false; }\n"
+                        + "[ \"$response\" = ok ] || { echo \"$response\"; kill \"$SHAPER_PID\" 2>/dev/null; false; }\nfi");
     }
 
-    /** Sends an order to the shaper in a pod and returns what it answered after {@code ok}. */
+    /** Sends a command to a node's shaper and returns the part of the response after {@code ok}. */
     private String tell(Node node, String order) {
         return pods.run(
                 node,
-                "echo '" + order + "' >&\"${SHAPER[1]}\" && read -r -t 10 -u \"${SHAPER[0]}\" answer"
-                        + " && echo \"${answer#ok}\" && [ \"${answer%% *}\" = ok ]");
+                "echo '" + order + "' >&\"${SHAPER[1]}\" && read -r -t 10 -u \"${SHAPER[0]}\" response"
+                        + " && echo \"${response#ok}\" && [ \"${response%% *}\" = ok ]");
     }
 
     /**
-     * Impairs these links until the answer is closed.
+     * Impairs the links until the returned handle is closed.
      *
-     * @param impairment as the shaper reads it: {@code duplicate 0.1}
-     * @throws FaultException when it could not be done; no link is impaired then
+     * @param impairment the impairment in the shaper's syntax, such as {@code duplicate 0.1}
+     * @throws FaultException if the setup fails; any partial changes are rolled back
      */
     Imposed impose(String impairment, Collection<Link> links) {
         int number = numbers.incrementAndGet();
@@ -126,16 +129,19 @@ final class ShaperLinks {
                 node -> lift(node, number, chain));
     }
 
-    /** Removes the rules first: that alone heals the link, whether the shaper lives or not. */
+    /** Removes the rules first, because that heals the link even if the shaper has died. */
     private void lift(Node node, int number, String chain) {
         pods.run(node, support().rules.remove(chain));
         pods.run(
                 node,
                 "if [ -n \"${SHAPER_PID:-}\" ]; then echo 'lift " + number
-                        + "' >&\"${SHAPER[1]}\" && read -r -t 10 -u \"${SHAPER[0]}\" answer; fi || true");
+                        + "' >&\"${SHAPER[1]}\" && read -r -t 10 -u \"${SHAPER[0]}\" response; fi || true");
     }
 
-    /** The order to impair these links. The number is also the seed, so that the same run draws the same packets. */
+    /**
+     * Returns the shaper command that impairs the links. The ID doubles as the random seed, so that a repeated run
+     * selects the same packets.
+     */
     static String order(int number, String impairment, List<End> ends) {
         return "impose " + number + " " + number + " " + impairment + " :"
                 + ends.stream()

@@ -14,9 +14,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
- * The network between machines that others use, too. A rule matches a packet only by the address of a peer and the ports of the run, or by the
- * port for clients, so that the connection over which we heal survives every fault. The ports are in the sets {@code peers} and {@code clients} of our
- * table: the machine's guard renews them, and the kernel forgets them ten seconds after it has stopped. Safe for several threads.
+ * Impairs the network between SSH hosts, which may also carry unrelated traffic. Thread-safe.
+ *
+ * <p>Rules match only a peer's address combined with the run's peer ports, or the run's client port, so the SSH
+ * connection needed for healing survives every fault. The ports are stored in the nftables sets {@code peers} and
+ * {@code clients}. The reaper on each host refreshes these sets, and their entries expire ten seconds after it stops.
  */
 public final class SshNetwork implements NetworkControl {
     private final PacketFilter filter;
@@ -24,10 +26,10 @@ public final class SshNetwork implements NetworkControl {
     private final NetemDetours detours;
 
     /**
-     * The network of a run.
+     * Creates the network control of a run.
      *
-     * @param probePort a port of the run on which nothing listens
-     * @param parallel runs the commands of several machines side by side
+     * @param probePort one of the run's ports on which nothing listens
+     * @param parallel runs commands on several hosts concurrently
      */
     public SshNetwork(List<Node> nodes, Function<Node, ? extends Machine> machine, int probePort, Executor parallel) {
         Machines machines = new Machines(
@@ -49,7 +51,7 @@ public final class SshNetwork implements NetworkControl {
         return List.of(peer + " tcp dport @peers", peer + " tcp sport @peers");
     }
 
-    /** Opens what cuts and probes need on the machine of a node, before they are needed. */
+    /** Opens the sessions for partitions and probes on a node's host ahead of time. */
     public void prepare(Node node) {
         probes.prepare(node);
         filter.prepare(node);

@@ -10,14 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a machine said about itself before anything was changed there. Immutable. */
+/** The facts that a host reported about itself before the run changed anything on it. Immutable. */
 final class MachineFacts {
     private static final String FOLDER = "/var/lib/schism";
 
     private final String host;
     private final Map<String, List<String>> facts = new HashMap<>();
 
-    /** {@code lines} are what {@code facts} of {@code machine.sh} prints. */
+    /** Parses the output of the {@code facts} function in {@code machine.sh}. */
     MachineFacts(String host, String lines) {
         this.host = host;
         lines.lines().forEach(line -> {
@@ -30,55 +30,57 @@ final class MachineFacts {
         return facts.getOrDefault(name, List.of());
     }
 
-    /** The address at which it was reached, as it sees it. */
+    /** Returns the host's own address on the SSH connection. */
     String address() {
         return String.join("", all("address"));
     }
 
-    /** The same for two names of one machine. */
+    /** Returns an ID that is equal for all aliases of the same host. */
     String identity() {
         return String.join("", all("identity"));
     }
 
-    /** The run that uses it now. */
+    /** Returns the run that is currently using the host, if any. */
     Optional<String> user() {
         return all("taken").stream().findFirst();
     }
 
-    /** The dead run that has left something there; none when it is clean. */
+    /** Returns the dead run that left resources on the host, or an empty list if the host is clean. */
     List<String> leftovers() {
         return all("left");
     }
 
-    /** What it is, in words. */
+    /** Returns the host's address and operating system, for display. */
     String description() {
         return address() + ", " + String.join("", all("system"));
     }
 
-    /** Why no node can live there, each with its mend; none when one can. */
+    /** Returns the reasons why the host cannot run a node, each with a hint. Empty if it can. */
     List<String> refusals() {
         List<String> refusals = new ArrayList<>();
         if (identity().equals(identityOfThisMachine())) {
-            refusals.add("the harness runs on this machine; name only others, or take --env local");
+            refusals.add("the harness itself runs on this host; list only other hosts, or use --env local");
         }
         if (all("consent").isEmpty()) {
-            refusals.add("nobody has said that it may be broken; if it may: ssh " + host + " 'sudo mkdir -p " + FOLDER
-                    + " && sudo touch " + FOLDER + "/may-break'");
+            refusals.add("fault injection is not enabled on this host; to enable it, run: ssh " + host
+                    + " 'sudo mkdir -p " + FOLDER + " && sudo touch " + FOLDER + "/may-break'");
         }
-        user().ifPresent(run -> refusals.add("run " + run + " uses it; wait for its end"));
+        user().ifPresent(run -> refusals.add("in use by run " + run + "; wait for it to finish"));
         if (!all("lacks").isEmpty()) {
-            refusals.add("it has no " + String.join(", ", all("lacks"))
-                    + "; install it (Debian: apt-get install nftables util-linux coreutils tar)");
+            refusals.add("missing programs: " + String.join(", ", all("lacks"))
+                    + " (Debian: apt-get install nftables util-linux coreutils tar)");
         }
-        all("busy").forEach(port -> refusals.add("another program uses port " + port + "; end it"));
+        all("busy")
+                .forEach(port ->
+                        refusals.add("port " + port + " is already in use; stop the program that listens on it"));
         if (!address().matches("[0-9.]+")) {
-            refusals.add("it was reached at " + (address().isEmpty() ? "an unknown address" : address())
-                    + ", and nodes need IPv4; set AddressFamily inet for it in ~/.ssh/config");
+            refusals.add("SSH connected to " + (address().isEmpty() ? "an unknown address" : address())
+                    + ", but nodes need IPv4; set AddressFamily inet for this host in ~/.ssh/config");
         }
         String processor = String.join("", all("processor"));
         if (!processor.equals(processorOfThisMachine())) {
-            refusals.add("its processor is " + processor + ", and the programs of this machine are for "
-                    + processorOfThisMachine() + "; start the harness on a machine of the same kind");
+            refusals.add("the host's architecture is " + processor + ", but the local binaries are built for "
+                    + processorOfThisMachine() + "; run the harness on a machine with the same architecture");
         }
         return refusals;
     }

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Copies the logs of nodes into the run's folder while they grow, so that they are here even when a machine is lost. Used by one thread. */
+/** Streams node logs into the run directory, so that they are available even if a host is lost. Not thread-safe. */
 final class NodeLogs implements AutoCloseable {
     private static final Duration REST = Duration.ofSeconds(5);
 
@@ -21,7 +21,7 @@ final class NodeLogs implements AutoCloseable {
 
     private record Copy(SshMachine machine, Path file, OutputStream out, SshSession session) {}
 
-    /** Begins to copy them into {@code folder}/NODE/output.log. */
+    /** Starts streaming each node's log to {@code NODE/output.log} in the given directory. */
     NodeLogs(List<SshMachine> machines, Path folder) {
         this.folder = folder;
         for (SshMachine machine : machines) {
@@ -36,23 +36,23 @@ final class NodeLogs implements AutoCloseable {
         }
     }
 
-    /** The copy of a node's log. */
+    /** Returns the local copy of a node's log. */
     Path file(Node node) {
         return folder.resolve(node.name()).resolve("output.log");
     }
 
-    /** Kills the nodes and waits for the rest of their logs, as long as their machines answer. */
+    /** Kills the nodes and waits for the rest of their logs from each host that still responds. */
     @Override
     public void close() {
         for (Copy copy : copies) {
             try {
-                copy.machine.run("tell", "KILL");
+                copy.machine.run("signal_node", "KILL");
                 copy.machine.run("await", "DEAD", 5);
-                long size = Long.parseLong(copy.machine.run("size"));
+                long size = Long.parseLong(copy.machine.run("log_size"));
                 var unused = Polling.until(
                         there -> there >= size, () -> copy.file.toFile().length(), Duration.ofMillis(10), REST);
             } catch (FaultException gone) {
-                // What was copied until then stays.
+                // The host is unreachable; keep the partial log.
             }
             copy.session.close();
             try {

@@ -19,7 +19,10 @@ final class PortCheck {
 
     private PortCheck() {}
 
-    /** Returns, for each of the given hosts, who cannot reach which of its ports; an empty list if all are open. */
+    /**
+     * Returns, for each host, a message for every source that cannot reach its ports. The list is empty if all ports
+     * are reachable.
+     */
     static Map<String, List<String>> problems(SshMachines machines, List<SshMachine> checked) {
         Map<String, List<String>> problems = new ConcurrentHashMap<>();
         machines.onEach(checked, target -> {
@@ -60,7 +63,7 @@ final class PortCheck {
                     : List.of(source.host() + " cannot reach " + target.address() + " on TCP "
                             + String.join(", ", blocked) + "; allow that in the firewall");
         } catch (FaultException e) {
-            return List.of("its ports could not be probed from " + source.host() + ": " + e.getMessage());
+            return List.of("could not probe this host's ports from " + source.host() + ": " + e.getMessage());
         }
     }
 }

@@ -14,15 +14,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Gives machines what their nodes run: the programs of this machine with the libraries they need, as containers get them. So a machine needs
- * neither etcd nor Java, and all run the same. Safe for several threads.
+ * Uploads the root file system in which nodes run to each host. Like a container image, it holds local binaries and
+ * their libraries, so hosts need neither etcd nor Java, and all run the same build. Thread-safe.
  */
 final class RootFolders implements AutoCloseable {
     private final Function<String, Recipe> recipes;
     private final Consumer<String> narrator;
     private final Map<String, Sent> programs = new ConcurrentHashMap<>();
 
-    /** {@code recipes} says what is needed for a program; {@code narrator} is told what is sent. */
+    /** {@code recipes} maps a binary to the files that it needs, and {@code narrator} receives progress messages. */
     RootFolders(Function<String, Recipe> recipes, Consumer<String> narrator) {
         this.recipes = recipes;
         this.narrator = narrator;
@@ -30,19 +30,19 @@ final class RootFolders implements AutoCloseable {
 
     private record Sent(String folder, Path archive, Set<String> hosts) {}
 
-    /** The root folder for this program on a machine; sent there when it is missing. */
+    /** Returns the root directory for a binary on a host, uploading it first if necessary. */
     String on(SshMachine machine, String program) {
         Sent sent = programs.computeIfAbsent(program, this::packed);
         if (!sent.hosts.contains(machine.host())) {
             machine.feed(sent.archive, "unpack", sent.folder);
             sent.hosts.add(machine.host());
         }
-        return machine.run("place", sent.folder);
+        return machine.run("run_path", sent.folder);
     }
 
     private Sent packed(String program) {
         Recipe recipe = recipes.apply(program);
-        narrator.accept("sending the machines " + recipe.contents());
+        narrator.accept("uploading " + recipe.contents() + " to the hosts");
         try {
             Path archive = ScratchFiles.file("root", ".tar");
             try (OutputStream out = Files.newOutputStream(archive)) {
@@ -50,7 +50,7 @@ final class RootFolders implements AutoCloseable {
             }
             return new Sent("root-" + recipe.tag(), archive, ConcurrentHashMap.newKeySet());
         } catch (IOException e) {
-            throw new EnvironmentException("cannot pack " + program + " for the machines: " + e.getMessage(), e);
+            throw new EnvironmentException("cannot archive " + program + " for upload: " + e.getMessage(), e);
         }
     }
 

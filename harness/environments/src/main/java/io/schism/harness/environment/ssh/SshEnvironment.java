@@ -36,8 +36,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Nodes on machines of the user's, one on each, reached by {@code ssh}. Nothing is changed on any of them before all have agreed. A guard on each
- * machine makes it whole again when the run ends, however it ends. Safe for several threads.
+ * Runs one node on each of the user's hosts, over SSH. No host is changed until all of them have passed the preflight
+ * checks. A reaper on each host cleans up when the run ends, even if the harness crashes. Thread-safe.
  */
 public final class SshEnvironment implements Environment {
     private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(2);
@@ -54,13 +54,12 @@ public final class SshEnvironment implements Environment {
     private final SshProvisioning provisioning;
     private final NodeLogs logs;
     private final AtomicBoolean closed = new AtomicBoolean();
-    /** Completed with the reason when a machine is gone for good; cancelled when the run ends. */
+    /** Completes with the reason if a host is permanently lost. Cancelled when the run ends. */
     private final CompletableFuture<String> lost = new CompletableFuture<>();
 
     private SshEnvironment(SshProgram ssh, SshOptions options) {
-        machines = new SshMachines(
-                ssh, options.hosts(), host -> lost.complete("the connection to " + host + " has ended"));
-        signs = Recurring.start("signs of life", SIGN_OF_LIFE, round -> {
+        machines = new SshMachines(ssh, options.hosts(), host -> lost.complete("lost the connection to " + host));
+        signs = Recurring.start("ssh heartbeat", SIGN_OF_LIFE, round -> {
             machines.all().forEach(SshMachine::goOn);
             return true;
         });
@@ -91,15 +90,15 @@ public final class SshEnvironment implements Environment {
     }
 
     /**
-     * Takes the machines for a run; no node runs yet.
+     * Acquires the hosts for a run, without starting the nodes.
      *
-     * @throws EnvironmentException when one of them refuses, or cannot be reached; then nothing was changed on any of them
+     * @throws EnvironmentException if a host is unreachable or fails a preflight check; no host is changed in that case
      */
     public static SshEnvironment create(SshOptions options) {
         return create(SshProgram.ofThisMachine(), options);
     }
 
-    /** The same, for tests that have an ssh of their own. */
+    /** Creates an environment with a custom SSH client, for tests. */
     static SshEnvironment create(SshProgram ssh, SshOptions options) {
         return new SshEnvironment(ssh, options);
     }
@@ -123,18 +122,18 @@ public final class SshEnvironment implements Environment {
     }
 
     /**
-     * How fast the machines of the nodes are. Each figure is that of the slowest pair or disk.
+     * The network and disk latency of the hosts. Each value is that of the slowest pair of hosts or the slowest disk.
      *
-     * @param roundTrip the shortest round trip between two of them
-     * @param jitter how much longer a round trip takes on average
-     * @param sync the mean time of a small write with its sync
+     * @param roundTrip the minimum round-trip time
+     * @param jitter the mean round-trip time minus the minimum
+     * @param sync the mean latency of a small synchronous write
      */
     public record Speed(Duration roundTrip, Duration jitter, Duration sync) {}
 
     /**
-     * Measures network and disks; needs two nodes or more.
+     * Measures network and disk latency. Requires at least two nodes.
      *
-     * @throws EnvironmentException when a machine cannot do that
+     * @throws EnvironmentException if a measurement fails
      */
     public Speed measure() {
         List<LongSummaryStatistics> pairs = new ArrayList<>();
@@ -151,7 +150,7 @@ public final class SshEnvironment implements Environment {
                 }
             }
         } catch (FaultException e) {
-            throw new EnvironmentException("the machines could not be measured: " + e.getMessage(), e);
+            throw new EnvironmentException("could not measure the latency of the hosts: " + e.getMessage(), e);
         }
         LongSummaryStatistics slowest =
                 Collections.max(pairs, Comparator.comparingDouble(LongSummaryStatistics::getAverage));
@@ -165,7 +164,7 @@ public final class SshEnvironment implements Environment {
         return machines.all().stream()
                 .filter(machine -> machine.node().equals(node))
                 .findFirst()
-                .orElseThrow(() -> new FaultException("there is no machine for " + node));
+                .orElseThrow(() -> new FaultException("no host is assigned to " + node));
     }
 
     private Site site(Node node) {
@@ -213,7 +212,7 @@ public final class SshEnvironment implements Environment {
             machines.onEach(nodes, processes::prepare);
             for (Node node : nodes) {
                 if (!node.equals(nodes.get(0)) && !Polling.sleep(launcher.startsApart())) {
-                    throw new EnvironmentException("interrupted while the nodes were started");
+                    throw new EnvironmentException("interrupted while starting the nodes");
                 }
                 processes.start(node);
             }
@@ -279,7 +278,7 @@ public final class SshEnvironment implements Environment {
 
     @Override
     public String logTail(Node node, int lines) {
-        return machine(node).run("recent", lines);
+        return machine(node).run("log_tail", lines);
     }
 
     @Override

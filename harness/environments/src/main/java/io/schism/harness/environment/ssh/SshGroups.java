@@ -18,12 +18,12 @@ import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** The control groups of the nodes, each on its own machine. They are made only for runs that need them. Safe for several threads. */
+/** Manages each node's cgroups on its host. They are created only for runs that need them. Thread-safe. */
 final class SshGroups {
     private final Map<Node, SshMachine> machines = new TreeMap<>();
     private final Map<Node, ControlGroups> groups = new TreeMap<>();
 
-    /** Nothing is made yet. */
+    /** Does not create any cgroups yet; see {@link #make}. */
     SshGroups(List<SshMachine> all, String run) {
         for (SshMachine machine : all) {
             machines.put(machine.node(), machine);
@@ -39,31 +39,31 @@ final class SshGroups {
         return Objects.requireNonNull(machines.get(node), node.name());
     }
 
-    /** Makes those of one machine, which its guard removes. */
+    /** Creates the cgroups on one host, and registers them with its reaper for removal. */
     void make(SshMachine machine) {
-        ControlGroups there = of(machine.node());
-        machine.run(words("note", "groups", there.places()));
-        there.make();
+        ControlGroups hostGroups = of(machine.node());
+        machine.run(words("write_lines", "groups", hostGroups.places()));
+        hostGroups.make();
     }
 
     boolean frozen(Node node) {
         return of(node).frozen(node);
     }
 
-    /** In version 1 a frozen process cannot even die. */
+    /** Thaws a node. With cgroup v1, a frozen process cannot even be killed. */
     void thaw(Node node) {
         of(node).thaw(node);
     }
 
-    /** Called before the node starts, so that its process joins them first. */
+    /** Records the cgroups that the node's process must join on startup. Called before each start. */
     void ready(Node node) {
         try {
             List<Path> joins = of(node).readyFor(node);
             if (!joins.isEmpty()) {
-                machine(node).run(words("note", "joins", joins));
+                machine(node).run(words("write_lines", "joins", joins));
             }
         } catch (IOException e) {
-            throw new FaultException("the control groups of " + node + " are not ready: " + e.getMessage(), e);
+            throw new FaultException("cannot prepare the cgroups of " + node + ": " + e.getMessage(), e);
         }
     }
 
@@ -73,7 +73,7 @@ final class SshGroups {
         return words.toArray();
     }
 
-    /** Of the first machine that refuses. */
+    /** Returns the reason from the first host that fails the check, prefixed with the host's name. */
     private Optional<String> refusal(Function<ControlGroups, Optional<String>> question) {
         return machines.entrySet().stream()
                 .flatMap(each ->
@@ -92,7 +92,7 @@ final class SshGroups {
 
             @Override
             public Optional<String> refusal() {
-                return SshGroups.this.refusal(there -> freezing(there).refusal());
+                return SshGroups.this.refusal(hostGroups -> freezing(hostGroups).refusal());
             }
 
             @Override
@@ -112,9 +112,12 @@ final class SshGroups {
         };
     }
 
-    /** Nobody else signals or starts the node while it is frozen or thawed. */
-    private FreezeControl freezing(ControlGroups there) {
-        return there.freezer((node, work) -> {
+    /**
+     * Returns a freezer that holds the host's lock, so that no other thread signals or starts the node during a freeze
+     * or thaw.
+     */
+    private FreezeControl freezing(ControlGroups hostGroups) {
+        return hostGroups.freezer((node, work) -> {
             synchronized (machine(node)) {
                 work.run();
             }
@@ -125,7 +128,7 @@ final class SshGroups {
         return new MemoryControl() {
             @Override
             public Optional<String> refusal() {
-                return SshGroups.this.refusal(there -> there.memory().refusal());
+                return SshGroups.this.refusal(hostGroups -> hostGroups.memory().refusal());
             }
 
             @Override
@@ -139,7 +142,7 @@ final class SshGroups {
         return new CpuLimits.Throttle() {
             @Override
             public Optional<String> refusal() {
-                return SshGroups.this.refusal(there -> there.quotas().refusal());
+                return SshGroups.this.refusal(hostGroups -> hostGroups.quotas().refusal());
             }
 
             @Override
@@ -154,7 +157,7 @@ final class SshGroups {
         };
     }
 
-    /** The kernel of a machine, through its shell. */
+    /** Accesses the cgroup file system of a host through its shell. */
     private record Remote(SshMachine machine) implements Kernel {
         private String run(Object... words) throws IOException {
             try {
@@ -190,7 +193,7 @@ final class SshGroups {
 
         @Override
         public void write(Path file, String text) throws IOException {
-            run("change", file, text);
+            run("write_file", file, text);
         }
 
         @Override
@@ -207,10 +210,10 @@ final class SshGroups {
 
         @Override
         public List<Path> under(Path group) throws IOException {
-            return run("under", group).lines().map(Path::of).toList();
+            return run("child_groups", group).lines().map(Path::of).toList();
         }
 
-        /** Does nothing when the process is gone. */
+        /** Does nothing if the process has already exited. */
         @Override
         public void kill(long pid) {
             try {

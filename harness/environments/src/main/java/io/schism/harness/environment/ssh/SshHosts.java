@@ -6,13 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** What can be found out and done about the user's machines when no run uses them. Stateless. */
+/** Checks and cleans up SSH hosts outside of a run. */
 public final class SshHosts {
     private SshHosts() {}
 
     /**
-     * Checks whether each host can run a node, without changing it. Returns one finding per usable host and one per
-     * problem, so that a command in a hint is the end of its text. Ports are probed between otherwise usable hosts.
+     * Checks whether each host can run a node, without changing it. Returns one result per usable host and one per
+     * problem, so that a suggested command always ends its message. Ports are probed only between otherwise usable
+     * hosts.
      */
     public static List<Finding> findings(List<String> hosts) {
         return findings(SshProgram.ofThisMachine(), hosts);
@@ -24,23 +25,22 @@ public final class SshHosts {
                     .filter(machine -> machines.refusals(machine.host()).isEmpty())
                     .toList();
             Map<String, List<String>> blocked = PortCheck.problems(machines, candidates);
-            List<Finding> findings = new ArrayList<>();
+            List<Finding> checks = new ArrayList<>();
             for (String host : hosts) {
                 List<String> problems = blocked.getOrDefault(host, machines.refusals(host));
-                problems.forEach(problem -> findings.add(new Finding(host, false, problem)));
+                problems.forEach(problem -> checks.add(new Finding(host, false, problem)));
                 if (problems.isEmpty()) {
-                    findings.add(
-                            new Finding(host, true, machines.of(host).facts().description()));
+                    checks.add(new Finding(host, true, machines.of(host).facts().description()));
                 }
             }
-            return findings;
+            return checks;
         }
     }
 
     /**
-     * Removes from these machines what dead runs have left there.
+     * Removes the resources that dead runs left on the hosts.
      *
-     * @return what was done, a line each
+     * @return one status line per host
      */
     public static List<String> clean(List<String> hosts) {
         return hosts.isEmpty() ? List.of() : clean(SshProgram.ofThisMachine(), hosts);
@@ -60,16 +60,16 @@ public final class SshHosts {
     private static String clean(SshMachine machine) {
         MachineFacts facts = machine.facts();
         if (facts.user().isPresent()) {
-            return "left alone, because run " + facts.user().get() + " still uses it";
+            return "skipped, in use by run " + facts.user().get();
         }
         if (facts.leftovers().isEmpty()) {
             return "nothing to clean up";
         }
         try {
-            machine.run("undo");
-            return "removed what run " + facts.leftovers().get(0) + " had left";
+            machine.run("clean_up");
+            return "removed the leftovers of run " + facts.leftovers().get(0);
         } catch (FaultException e) {
-            return "not cleaned up: " + e.getMessage();
+            return "cleanup failed: " + e.getMessage();
         }
     }
 }

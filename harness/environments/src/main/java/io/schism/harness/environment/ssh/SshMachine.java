@@ -15,11 +15,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine of the user's. Connected first, which changes nothing there; {@link #take} begins the run, and {@link #close} makes the machine whole
- * again. Safe for several threads.
+ * One SSH host. Connecting changes nothing on it; {@link #take} acquires it for a run, and {@link #close} cleans it up.
+ * Thread-safe.
  */
 final class SshMachine implements Machine, AutoCloseable {
-    /** Ports of a run, all below those that kernels choose for outgoing connections. Nothing listens on the first. */
+    /** A port on which nothing listens. Like the run's other ports, it is below the ephemeral port range. */
     static final int PROBE_PORT = 27378;
 
     static final int CLIENT_PORT = 27379;
@@ -36,10 +36,10 @@ final class SshMachine implements Machine, AutoCloseable {
     private volatile @Nullable MachineShell shell;
 
     /**
-     * Connects.
+     * Connects to the host.
      *
-     * @param lost run when the connection or the guard has ended, also at the end of the run; must not block
-     * @throws EnvironmentException when that fails
+     * @param lost called when the connection or the reaper ends, including at the end of the run; must not block
+     * @throws EnvironmentException if the connection fails
      */
     SshMachine(SshProgram ssh, String host, Node node, Runnable lost) {
         this.ssh = ssh;
@@ -69,26 +69,26 @@ final class SshMachine implements Machine, AutoCloseable {
     }
 
     /**
-     * Starts the guard, which removes what a dead run has left, and from now on all of ours when it does not hear from us.
+     * Starts the reaper. It removes the leftovers of dead runs now, and cleans up this run if the heartbeats stop.
      *
-     * @throws EnvironmentException when it does not start
+     * @throws EnvironmentException if the reaper does not start
      */
     void take(String run) {
         SshSession session = session(lost);
         guard = session;
-        session.send(words("guard", run, PROBE_PORT + ", " + PEER_PORT, CLIENT_PORT) + "\n");
-        String answer = session.readLine("guard");
-        if (!answer.equals("guarded")) {
-            throw new EnvironmentException(host + ": the guard cannot work: " + answer);
+        session.send(quote("reaper", run, PROBE_PORT + ", " + PEER_PORT, CLIENT_PORT) + "\n");
+        String answer = session.readLine("reaper");
+        if (!answer.equals("ready")) {
+            throw new EnvironmentException(host + ": cannot start the reaper: " + answer);
         }
         shell = new MachineShell(session(lost));
     }
 
-    /** Tells the guard that the run goes on. */
+    /** Sends a heartbeat to the reaper. */
     void goOn() {
         SshSession session = guard;
         if (session != null) {
-            session.send("on\n");
+            session.send("heartbeat\n");
         }
     }
 
@@ -96,7 +96,7 @@ final class SshMachine implements Machine, AutoCloseable {
     public MachineShell shell() {
         MachineShell open = shell;
         if (open == null) {
-            throw new FaultException(host + " does not belong to the run");
+            throw new FaultException(host + " is not part of this run");
         }
         return open;
     }
@@ -108,49 +108,49 @@ final class SshMachine implements Machine, AutoCloseable {
         return session;
     }
 
-    /** Opens one that ends with the run. */
+    /** Opens a session that is closed at the end of the run. */
     private SshSession session(Runnable onEnd) {
         try {
             SshSession session = SshSession.open(ssh, host, onEnd);
             sessions.add(session);
             return session;
         } catch (EnvironmentException e) {
-            throw new FaultException("no more sessions with " + host + ": " + e.getMessage(), e);
+            throw new FaultException("cannot open another SSH session to " + host + ": " + e.getMessage(), e);
         }
     }
 
     /**
-     * Runs a function of {@code machine.sh}, or a program, and returns what it printed.
+     * Runs a {@code machine.sh} function or a program, and returns its output.
      *
-     * @throws FaultException when it fails
+     * @throws FaultException if the command fails
      */
     String run(Object... words) {
-        return control.run(words(words));
+        return control.run(quote(words));
     }
 
-    /** Runs a command that reads this file of ours. */
+    /** Runs a command with a local file as its stdin. */
     void feed(Path file, Object... words) {
-        session(() -> {}).feed(file, words(words));
+        session(() -> {}).feed(file, quote(words));
     }
 
-    /** Copies the log of the node into this file as it grows, until the answer is closed. */
+    /** Streams the node's log to the given stream until the returned session is closed. */
     SshSession follow(OutputStream file) {
         SshSession session = session(() -> {});
         session.follow("follow", file);
         return session;
     }
 
-    /** A line of shell with these words, whatever is in them. */
-    private static String words(Object... words) {
+    /** Quotes the arguments and joins them into a shell command. */
+    private static String quote(Object... words) {
         return Stream.of(words)
                 .map(word -> "'" + word.toString().replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
     }
 
     /**
-     * Makes the machine whole again, if the run has taken it, and disconnects.
+     * Cleans up the host if the run acquired it, and disconnects.
      *
-     * @throws FaultException when it did not say that it is whole
+     * @throws FaultException if the host does not confirm the cleanup
      */
     @Override
     public void close() {
@@ -161,18 +161,18 @@ final class SshMachine implements Machine, AutoCloseable {
             }
         } finally {
             sessions.forEach(SshSession::close);
-            control.close(); // the last, because its connection is that of all others
+            control.close(); // last, because the other sessions share its connection
         }
     }
 
     private void release(SshSession session) {
         try {
             session.send("end\n");
-            while (!session.readLine("end").equals("whole")) {
-                // A message of an earlier order.
+            while (!session.readLine("end").equals("clean")) {
+                // Skip the output of earlier commands.
             }
         } catch (FaultException gone) {
-            run("undo"); // another shell can do it, if the machine can still be reached
+            run("clean_up"); // the reaper is gone; use the control shell if the host is still reachable
         }
     }
 }

@@ -15,8 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** All machines that were named, connected side by side; nothing is changed there by that. Safe for several threads. */
+/** Parallel connections to all configured hosts. Connecting changes nothing on them. Thread-safe. */
 final class SshMachines implements AutoCloseable {
     private final SshProgram ssh;
     private final List<String> hosts;
@@ -25,9 +26,9 @@ final class SshMachines implements AutoCloseable {
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
     /**
-     * Connects; which of them could not be reached is among the {@link #refusals}.
+     * Connects to all hosts. Connection failures are reported by {@link #refusals}.
      *
-     * @param lost told the host whose connection has ended
+     * @param lost called with the name of a host whose connection has ended
      */
     SshMachines(SshProgram ssh, List<String> hosts, Consumer<String> lost) {
         this.ssh = ssh;
@@ -41,7 +42,7 @@ final class SshMachines implements AutoCloseable {
         });
     }
 
-    /** The node that lives there. */
+    /** Returns the node assigned to a host. */
     private Node node(String host) {
         return new Node("n" + (hosts.indexOf(host) + 1));
     }
@@ -50,39 +51,39 @@ final class SshMachines implements AutoCloseable {
         return parallel;
     }
 
-    /** Those that could be reached, in the order in which they were named. */
+    /** Returns the connected hosts, in their configured order. */
     List<SshMachine> all() {
         return hosts.stream()
                 .flatMap(host -> Optional.ofNullable(connected.get(host)).stream())
                 .toList();
     }
 
-    /** Whether this one could be reached. */
+    /** Returns whether the connection to the host succeeded. */
     boolean reached(String host) {
         return connected.containsKey(host);
     }
 
-    /** One that could be reached. */
+    /** Returns a connected host by name. */
     SshMachine of(String host) {
         return Objects.requireNonNull(connected.get(host), host);
     }
 
-    /** Why no node can live on this machine, each with its mend; none when one can. */
+    /** Returns the reasons why the host cannot run a node, each with a hint. Empty if it can. */
     List<String> refusals(String host) {
         SshMachine machine = connected.get(host);
         if (machine == null) {
-            return List.of(failures.getOrDefault(host, "it was not asked"));
+            return List.of(failures.getOrDefault(host, "no connection was attempted"));
         }
         List<String> refusals = new ArrayList<>(machine.facts().refusals());
         all().stream()
                 .takeWhile(other -> other != machine)
                 .filter(other -> other.facts().identity().equals(machine.facts().identity()))
                 .findFirst()
-                .ifPresent(other -> refusals.add("it is the same machine as " + other.host() + "; name each once"));
+                .ifPresent(other -> refusals.add("same host as " + other.host() + "; list each host only once"));
         return refusals;
     }
 
-    /** Does something with several machines side by side and waits for all. Throws the first exception. */
+    /** Runs a step for each item in parallel and waits for all of them. Rethrows the first exception. */
     <T> void onEach(List<T> where, Consumer<T> step) {
         try {
             CompletableFuture.allOf(where.stream()
@@ -95,9 +96,9 @@ final class SshMachines implements AutoCloseable {
     }
 
     /**
-     * Makes all machines whole again and disconnects.
+     * Cleans up all hosts and disconnects.
      *
-     * @throws EnvironmentException when one did not say that it is whole
+     * @throws EnvironmentException if a host does not confirm the cleanup
      */
     @Override
     public void close() {
@@ -112,8 +113,11 @@ final class SshMachines implements AutoCloseable {
         parallel.shutdownNow();
         ssh.close();
         if (!left.isEmpty()) {
-            throw new EnvironmentException("not known to be whole again: " + left
-                    + "; a machine that runs makes itself whole within 10 s. To be sure: ./schism clean --hosts "
+            throw new EnvironmentException("could not confirm the cleanup of "
+                    + left.entrySet().stream()
+                            .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
+                            .collect(Collectors.joining(", "))
+                    + "; a running host cleans itself up within 10 s. To be sure, run: ./schism clean --hosts "
                     + String.join(",", left.keySet()));
         }
     }

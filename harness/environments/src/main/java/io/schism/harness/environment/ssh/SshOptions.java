@@ -8,15 +8,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Options of the environment of machines.
+ * Options of the SSH environment.
  *
- * @param run name of the run
- * @param hosts the machines, as the user's {@code ssh} knows them
- * @param nodes how many of them have a node at the beginning; the others are for nodes that join
- * @param logs folder of the run that receives one folder of logs a node
- * @param recipes what is needed to run a program of this machine elsewhere
- * @param monotonicRefusal why the monotonic clock of this system should be left alone, or empty
- * @param narrator told in a line what takes long
+ * @param run the run's name
+ * @param hosts the hosts, as passed to {@code ssh}
+ * @param nodes the number of initial nodes; the remaining hosts are spares for nodes that join later
+ * @param logs the directory that receives one log subdirectory per node
+ * @param recipes maps a local binary to the files needed to run it on a host
+ * @param monotonicRefusal why the system's monotonic clock must not be skewed, or empty if it may be
+ * @param narrator receives one-line progress messages about slow steps
  */
 public record SshOptions(
         String run,

@@ -7,13 +7,16 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** A process on a machine of the user's, as a clock fault needs it. Used by one thread at a time. */
+/** A process on an SSH host, as the target of a clock fault. Not thread-safe. */
 final class SshProcess extends ShellProcess {
     private final SshMachine machine;
     private final long pid;
     private final BooleanSupplier frozen;
 
-    /** {@code frozen} says whether the kernel's freezer holds it: then it stands still already, and takes no signal. */
+    /**
+     * {@code frozen} reports whether the process is in a frozen cgroup, where it is already stopped and handles no
+     * signals.
+     */
     SshProcess(SshMachine machine, long pid, BooleanSupplier frozen) {
         super(machine.shell(), pid);
         this.machine = machine;
@@ -21,7 +24,10 @@ final class SshProcess extends ShellProcess {
         this.frozen = frozen;
     }
 
-    /** Why processes of this machine cannot have clocks of their own, or empty; tried on one that only sleeps. */
+    /**
+     * Returns why per-process clock skew is unsupported on the host, or empty if it is supported. Probes a
+     * {@code sleep} process.
+     */
     static Optional<String> clockRefusal(SshMachine machine) {
         long pid = Long.parseLong(machine.run("sleeper"));
         try {
@@ -31,7 +37,7 @@ final class SshProcess extends ShellProcess {
         }
     }
 
-    /** Right to about 10 ms, on a machine that was never suspended. */
+    /** Accurate to about 10 ms, provided that the host has never been suspended. */
     @Override
     public long monotonicLead() throws IOException {
         long before = System.nanoTime();
@@ -46,7 +52,7 @@ final class SshProcess extends ShellProcess {
                     && machine.run("suspend_process", pid).equals("stopped");
             return stoppedUntil(byUs ? () -> machine.run("signal", "CONT", pid) : () -> {});
         } catch (FaultException e) {
-            throw new IOException(this + " could not be stopped: " + e.getMessage(), e);
+            throw new IOException("could not stop " + this + ": " + e.getMessage(), e);
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The processes of nodes, each on its own machine. Safe for several threads, one operation a node at a time. */
+/** Controls the node processes on SSH hosts. Thread-safe; operations on the same node are serialized. */
 final class SshProcesses implements ProcessControl {
     private static final int GRACE_SECONDS = 10;
 
@@ -28,12 +28,12 @@ final class SshProcesses implements ProcessControl {
     private final SshGroups groups;
     private final VdsoClocks clocks;
     private final Map<Node, Optional<String>> clockRefusals = new ConcurrentHashMap<>();
-    /** Where the programs are that each node has now. */
+    /** The root directory from which each node was last started. */
     private final Map<Node, String> rootFolders = new ConcurrentHashMap<>();
 
     private volatile @Nullable Launcher launcher;
 
-    /** {@code founders} are the sites of the nodes with which the run begins. */
+    /** {@code founders} holds the configurations of the initial nodes. */
     SshProcesses(
             Function<Node, SshMachine> machines,
             Function<Node, Site> sites,
@@ -53,7 +53,7 @@ final class SshProcesses implements ProcessControl {
                 monotonicRefusal);
     }
 
-    /** The clocks of the processes; those of the machines never change. */
+    /** Returns the control for per-process clocks. The system clocks of the hosts are never changed. */
     VdsoClocks clocks() {
         return clocks;
     }
@@ -77,7 +77,7 @@ final class SshProcesses implements ProcessControl {
         launcher = starter;
     }
 
-    /** From now on no node starts: a fault that heals late must not bring one back after the end of the run. */
+    /** Prevents further starts, so that a fault that heals late cannot restart a node after the run has ended. */
     void end() {
         launcher = null;
     }
@@ -87,7 +87,9 @@ final class SshProcesses implements ProcessControl {
         return stateIn(machines.apply(node).run("state"));
     }
 
-    /** {@code answer} is a state, and a process identifier unless it is dead. */
+    /**
+     * Parses the output of {@code state} in {@code machine.sh}: a state, followed by the PID unless the node is dead.
+     */
     private static State stateIn(String answer) {
         return State.valueOf(answer.split(" ")[0]);
     }
@@ -98,7 +100,7 @@ final class SshProcesses implements ProcessControl {
         return answer.length < 2 ? Optional.empty() : Optional.of(Long.parseLong(answer[1]));
     }
 
-    /** Sends a machine what its node needs, which takes long and can be done on all side by side. */
+    /** Uploads the node's binaries to its host. This is slow, so callers run it for all nodes in parallel. */
     void prepare(Node node) {
         Launcher current = launcher;
         if (current != null) {
@@ -120,7 +122,7 @@ final class SshProcesses implements ProcessControl {
     public void start(Node node) {
         Launcher current = launcher;
         if (current == null) {
-            throw new FaultException("cannot start " + node + ": the environment does not run");
+            throw new FaultException("cannot start " + node + ": the environment is not running");
         }
         SshMachine machine = machines.apply(node);
         synchronized (machine) {
@@ -133,14 +135,14 @@ final class SshProcesses implements ProcessControl {
             rootFolders.put(node, root);
             here.files().forEach(file -> machine.feed(file, "receive", root + file));
             if (stateIn(machine.run(words("launch", root, here))) == State.DEAD) {
-                throw new FaultException(node + " ended at once on " + machine.host() + ": "
-                        + machine.run("recent", 3).replace('\n', ' '));
+                throw new FaultException(node + " exited immediately on " + machine.host() + ": "
+                        + machine.run("log_tail", 3).replace('\n', ' '));
             }
             clocks.started(node);
         }
     }
 
-    /** How machine.sh starts a program in this root folder. */
+    /** Builds a call to a {@code machine.sh} function that runs a program in the given root directory. */
     private static Object[] words(String way, String root, Launch here) {
         Launch there = LocalImages.inImage(here);
         List<Object> words =
@@ -150,16 +152,19 @@ final class SshProcesses implements ProcessControl {
         return words.toArray();
     }
 
-    /** Runs a tool to its end with the root folder and the data of a node that was started before; returns what it printed. */
+    /**
+     * Runs a tool to completion with the node's root and data directories, and returns its output. The node must have
+     * been started at least once.
+     */
     String once(Node node, Path file, Function<String, List<String>> command) {
         SshMachine machine = machines.apply(node);
         String root = rootFolders.get(node);
         if (root == null) {
-            throw new FaultException(node + " was never started, so its machine has no programs yet");
+            throw new FaultException(node + " has never been started, so its host has no binaries yet");
         }
         String place = "/tmp/" + file.getFileName();
         machine.feed(file, "receive", root + place);
-        return machine.run(words("once", root, new Launch(command.apply(place), Map.of())));
+        return machine.run(words("run_tool", root, new Launch(command.apply(place), Map.of())));
     }
 
     @Override
@@ -171,8 +176,8 @@ final class SshProcesses implements ProcessControl {
     public void terminate(Node node) {
         SshMachine machine = machines.apply(node);
         synchronized (machine) {
-            machine.run("tell", "TERM");
-            machine.run("tell", "CONT"); // a stopped process acts on no signal but KILL and CONT
+            machine.run("signal_node", "TERM");
+            machine.run("signal_node", "CONT"); // a stopped process handles only KILL and CONT
             groups.thaw(node);
             if (stateIn(machine.run("await", State.DEAD, GRACE_SECONDS)) != State.DEAD) {
                 kill(node);
@@ -195,13 +200,14 @@ final class SshProcesses implements ProcessControl {
     private void signal(Node node, String signal, State wanted) {
         SshMachine machine = machines.apply(node);
         synchronized (machine) {
-            machine.run("tell", signal);
+            machine.run("signal_node", signal);
             if (wanted == State.DEAD) {
                 groups.thaw(node);
             }
             State seen = stateIn(machine.run("await", wanted, GRACE_SECONDS));
             if (seen != wanted) {
-                throw new FaultException(node + " should be " + wanted + " after SIG" + signal + " and is " + seen);
+                throw new FaultException(
+                        "expected " + node + " to be " + wanted + " after SIG" + signal + ", but it is " + seen);
             }
         }
     }

@@ -14,11 +14,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The user's own {@code ssh}, so that whatever works in a terminal works here: configuration, agent, jump hosts, hardware keys. Each machine gets
- * one connection, which its later sessions share. Host keys are checked as the user has it. Safe for several threads.
+ * Runs the user's own {@code ssh} client, so that their configuration, agent, jump hosts, hardware keys and host key
+ * checking all apply. All sessions to a host are multiplexed over one connection. Thread-safe.
  */
 final class SshProgram implements AutoCloseable {
-    /** Never a question, a sign of life every three seconds, and none of the extras that a configuration may ask for. */
+    /**
+     * Disables prompts, sends a keep-alive every three seconds, and overrides any configured forwarding and commands.
+     */
     private static final List<String> OPTIONS = List.of(
             "BatchMode=yes",
             "ConnectTimeout=10",
@@ -36,22 +38,25 @@ final class SshProgram implements AutoCloseable {
     private final Map<String, Path> connected = new ConcurrentHashMap<>();
     private final AtomicInteger numbers = new AtomicInteger();
 
-    /** Calls this program; {@link #ofThisMachine} finds it. */
+    /** Uses the given executable. {@link #ofThisMachine} selects the default. */
     SshProgram(String program) {
         this.program = program;
         try {
             this.sockets = ScratchFiles.folder("ssh");
         } catch (IOException e) {
-            throw new EnvironmentException("no folder for the sockets of ssh: " + e.getMessage(), e);
+            throw new EnvironmentException("cannot create a directory for SSH control sockets: " + e.getMessage(), e);
         }
     }
 
-    /** The one in {@code $SCHISM_SSH}, or else {@code ssh} on the PATH. */
+    /** Returns the client named by {@code $SCHISM_SSH}, or else {@code ssh} on the PATH. */
     static SshProgram ofThisMachine() {
         return new SshProgram(Optional.ofNullable(System.getenv("SCHISM_SSH")).orElse("ssh"));
     }
 
-    /** Starts bash on a machine. The first session of a machine must be ready before the next one starts, and lasts until all others have ended. */
+    /**
+     * Starts bash on a host. The first session to a host is the control master: it must be ready before the next
+     * session starts, and must outlive all others.
+     */
     Process start(String host) throws IOException {
         boolean[] first = {false};
         Path socket = connected.computeIfAbsent(host, name -> {
@@ -65,7 +70,7 @@ final class SshProgram implements AutoCloseable {
         return new ProcessBuilder(command).redirectErrorStream(true).start();
     }
 
-    /** Removes the sockets; all sessions have ended. */
+    /** Removes the control sockets. All sessions must have ended. */
     @Override
     public void close() {
         try {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Adds nodes on machines that have none yet, and works on the data of dead nodes. Safe for several threads. */
+/** Adds nodes on spare hosts and manipulates the data of dead nodes. Thread-safe. */
 final class SshProvisioning implements Provisioning {
     private final Function<Node, SshMachine> machines;
     private final Function<Node, Site> sites;
@@ -25,8 +25,8 @@ final class SshProvisioning implements Provisioning {
     private final Consumer<String> send;
 
     /**
-     * @param free the nodes of machines that have none at the beginning
-     * @param send gives all machines this program
+     * @param free the nodes assigned to spare hosts
+     * @param send uploads a binary to all hosts
      */
     SshProvisioning(
             Function<Node, SshMachine> machines,
@@ -46,14 +46,14 @@ final class SshProvisioning implements Provisioning {
     public Optional<String> addRefusal() {
         return spare > 0
                 ? Optional.empty()
-                : Optional.of("every machine has a node; name one more in --hosts than --nodes says");
+                : Optional.of("no spare host for a new node; list more hosts in --hosts than --nodes");
     }
 
     @Override
     public synchronized Site addNode() {
         Node node = free.poll();
         if (node == null) {
-            throw new FaultException(addRefusal().orElse("all machines have a node now"));
+            throw new FaultException(addRefusal().orElse("all spare hosts are in use"));
         }
         return sites.apply(node);
     }
@@ -80,7 +80,7 @@ final class SshProvisioning implements Provisioning {
 
     @Override
     public void put(Node node, Path file, String folder, String name) {
-        machines.apply(node).feed(file, "deposit", folder, name);
+        machines.apply(node).feed(file, "put_data_file", folder, name);
     }
 
     @Override
@@ -91,7 +91,7 @@ final class SshProvisioning implements Provisioning {
 
     private void requireDead(Node node) {
         if (processes.state(node) != State.DEAD) {
-            throw new FaultException("the data of " + node + " must not be touched while it runs; kill it first");
+            throw new FaultException("cannot modify the data of " + node + " while it is running; kill it first");
         }
     }
 

@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A bash on a machine, as root and with the functions of {@code machine.sh}, which may become another program. */
+/** A root bash session on a host, with the functions of {@code machine.sh} loaded. It may exec another program. */
 final class SshSession extends ProgramSession {
     private static final String READY = "--schism-shell-is-ready";
-    /** A user's own shell, of whatever kind, only starts bash; root's is started once, so that no password ever mixes with commands. */
+    /**
+     * Switches to root. The login shell, whatever it is, only starts bash. sudo runs once and non-interactively, so
+     * that a password prompt never consumes commands.
+     */
     private static final String BECOME_ROOT = "exec 2>&1; connection=${1:-$SSH_CONNECTION}; [ \"$(id -u)\" = 0 ]"
             + " || exec sudo -n bash --norc --noprofile -s \"$SSH_CONNECTION\"\n";
 
@@ -36,10 +39,10 @@ final class SshSession extends ProgramSession {
     }
 
     /**
-     * Opens it.
+     * Opens a session.
      *
-     * @param onEnd run when it ends, for whatever reason; must not block
-     * @throws EnvironmentException when that fails; the message says how to mend it
+     * @param onEnd called when the session ends for any reason; must not block
+     * @throws EnvironmentException if the login fails; the message includes a hint
      */
     static SshSession open(SshProgram ssh, String host, Runnable onEnd) {
         SshSession session;
@@ -83,7 +86,7 @@ final class SshSession extends ProgramSession {
                 }
             }
         } catch (IOException gone) {
-            // Whoever waits for an answer is told below.
+            // The finally block wakes up any waiting reader.
         } finally {
             ended();
         }
@@ -95,14 +98,14 @@ final class SshSession extends ProgramSession {
             process.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
             process.getOutputStream().flush();
         } catch (IOException gone) {
-            return; // there will be no answer, and whoever waits for it is told
+            return; // the next readLine reports that the session has ended
         }
     }
 
     /**
-     * Runs a last command, which reads this file.
+     * Runs a final command with the file as its stdin, and closes the session.
      *
-     * @throws FaultException when that fails
+     * @throws FaultException if the command fails
      */
     void feed(Path file, String command) {
         send("{ " + command + "\n} && echo " + READY + "\n");
@@ -123,7 +126,7 @@ final class SshSession extends ProgramSession {
         }
     }
 
-    /** Runs a last command, and writes all that it prints to the stream as it comes. */
+    /** Runs a final command and copies its output to the stream as it arrives. */
     void follow(String command, OutputStream file) {
         copy = file;
         send(command + "\n");

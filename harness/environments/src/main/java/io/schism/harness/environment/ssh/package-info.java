@@ -1,6 +1,7 @@
 /**
- * Nodes on the user's own machines: {@link io.schism.harness.environment.ssh.SshEnvironment}. Everything goes through the {@code ssh} program. On
- * each machine a guard, a shell that runs {@code machine.sh}, undoes everything when the harness falls silent.
+ * Runs nodes on the user's own hosts through the {@code ssh} client; see
+ * {@link io.schism.harness.environment.ssh.SshEnvironment}. On each host a reaper, implemented in {@code machine.sh},
+ * cleans up when the harness stops sending heartbeats.
  */
 @NullMarked
 package io.schism.harness.environment.ssh;

@@ -1,9 +1,9 @@
-# Functions for the shells that the harness opens on a machine, as root. A machine has one run at a time, in the folder $run.
+# Functions for the root shells that the harness opens on a host. A host serves one run at a time, with state in $run.
 PATH=$PATH:/usr/sbin:/sbin
 home=/var/lib/schism
 run=$home/run
 
-# Whether the process of a file "PID START" is still the same one; sets pid.
+# alive PIDFILE: succeeds if the process in the file ("PID START_TIME") is still alive. Sets pid.
 alive() {
   local start line
   pid=
@@ -12,26 +12,26 @@ alive() {
   [ "${20}" = "$start" ] && [ "$1" != Z ]
 }
 
-# Writes such a file about this very process.
-sign() {
+# write_pidfile PIDFILE: records the PID and start time of the current process.
+write_pidfile() {
   local line
   read -r line <"/proc/$BASHPID/stat"
   set -- "$1" ${line##*) }
   echo "$BASHPID ${21}" >"$1"
 }
 
-# What keeps this machine from a run that needs these ports, a fact a line.
+# facts PORT...: prints one "name value" line per fact that decides whether this host can serve a run on these ports.
 facts() {
   local each port
   echo "address $(set -- $connection; echo "${3:-}")"
   echo "identity $(cat /proc/sys/kernel/random/boot_id) $(readlink /proc/self/ns/net)"
   echo "processor $(uname -m)"
-  echo "system $(. /etc/os-release 2>/dev/null; echo "${PRETTY_NAME:-Linux}, kernel $(uname -r), $(nproc) processors")"
+  echo "system $(. /etc/os-release 2>/dev/null; echo "${PRETTY_NAME:-Linux}, kernel $(uname -r), $(nproc) CPUs")"
   [ -e "$home/may-break" ] && echo "consent yes"
   for each in nft unshare setsid chroot tar timeout; do
     command -v "$each" >/dev/null || echo "lacks $each"
   done
-  # What a dead run has left is removed before the ports are needed.
+  # Ignore busy ports while a node is alive: the node of a dead run is killed before the ports are needed.
   alive "$run/node" || for port; do
     cat /proc/self/net/tcp{,6} 2>/dev/null | grep -qE "^ *[0-9]+: [0-9A-F]+:$(printf %04X "$port") [0-9A-F:]+ 0A " && echo "busy $port"
   done
@@ -42,8 +42,8 @@ facts() {
   fi
 }
 
-# Whether no thread of this process runs.
-still() {
+# is_stopped PID: succeeds if no thread of the process is running.
+is_stopped() {
   local task line
   for task in "/proc/$1/task"/*/stat; do
     { read -r line <"$task"; } 2>/dev/null || continue
@@ -51,31 +51,31 @@ still() {
   done
 }
 
-# What the node does: DEAD, or RUNNING or PAUSED and its process identifier.
+# Prints the node's state: "DEAD", "RUNNING PID" or "PAUSED PID".
 state() {
   alive "$run/node" || { echo DEAD; return; }
-  still "$pid" && echo "PAUSED $pid" || echo "RUNNING $pid"
+  is_stopped "$pid" && echo "PAUSED $pid" || echo "RUNNING $pid"
 }
 
-# signal NAME PID; the process may have ended.
+# signal NAME PID: sends a signal, and succeeds even if the process has exited.
 signal() {
   kill -"$1" "$2" 2>/dev/null || true
 }
 
-# Stops a process. Prints "stopped", unless it stood still before.
+# suspend_process PID: stops the process. Prints "stopped" unless it was already stopped.
 suspend_process() {
   local i
-  still "$1" && return
+  is_stopped "$1" && return
   kill -STOP "$1" || return
   for ((i = 0; i < 1000; i++)); do
-    still "$1" && echo stopped && return
+    is_stopped "$1" && echo stopped && return
     sleep 0.005
   done
   signal CONT "$1"
   false
 }
 
-# Starts a process to try things on, and prints its identifier. It ends within 30 s, even if it was left stopped.
+# Starts a sleep process for probing and prints its PID. The process is killed after 30 s, even if it is stopped.
 sleeper() {
   local child name
   read -r child < <(exec timeout -s KILL 30 sh -c 'echo $$; exec sleep 30' 2>/dev/null)
@@ -85,19 +85,19 @@ sleeper() {
 
 # blocked_ports ADDRESS SECONDS PORT...: prints each port that neither accepts nor refuses a connection in time.
 blocked_ports() {
-  local port said
+  local port error
   (
     for port in "${@:3}"; do
       {
-        said=$(LC_ALL=C timeout "$2" bash --norc --noprofile -c 'true >"/dev/tcp/$0/$1"' "$1" "$port" 2>&1) ||
-          [[ $said == *refused* ]] || echo "$port"
+        error=$(LC_ALL=C timeout "$2" bash --norc --noprofile -c 'true >"/dev/tcp/$0/$1"' "$1" "$port" 2>&1) ||
+          [[ $error == *refused* ]] || echo "$port"
       } &
     done
     wait
   )
 }
 
-# round_trips ADDRESS PORT NUMBER: the microseconds until a port refuses, a line for each try.
+# round_trips ADDRESS PORT COUNT: connects to a closed port COUNT times and prints each round trip in microseconds.
 round_trips() {
   local i from
   for ((i = 0; i < $3; i++)); do
@@ -107,7 +107,7 @@ round_trips() {
   done
 }
 
-# The mean microseconds of so many small writes, each synced, on the disk of the node.
+# sync_time COUNT: prints the mean latency of COUNT small synchronous writes on the node's disk, in microseconds.
 sync_time() {
   local from=$EPOCHREALTIME
   dd if=/dev/zero of="$run/synced" bs=4096 count="$1" oflag=dsync status=none || return
@@ -115,7 +115,7 @@ sync_time() {
   rm "$run/synced"
 }
 
-# Waits up to so many seconds until the state of the node begins like this, and prints the last one seen.
+# await STATE SECONDS: waits until the node is in that state or the timeout expires, and prints the last state seen.
 await() {
   local i now
   for ((i = 0; i < $2 * 100; i++)); do
@@ -126,13 +126,13 @@ await() {
   echo "$now"
 }
 
-# Sends a signal to the node and to all that it has started.
-tell() {
+# signal_node NAME: sends a signal to the node's process group.
+signal_node() {
   ! alive "$run/node" || kill -"$1" -- "-$pid" 2>/dev/null || kill -"$1" "$pid" 2>/dev/null || true
 }
 
-# What a program of the run does first: ROOT NUMBER [NAME=VALUE]… PROGRAM [ARGUMENT]…, with so many variables.
-# It belongs to nobody. It has its own root folder and mounts, which end with it.
+# Script that runs a program in a chroot, as uid 65534. Its mounts are private and disappear when it exits.
+# Arguments: ROOT COUNT [NAME=VALUE]… PROGRAM [ARGUMENT]…, where COUNT is the number of environment variables.
 enter='
   root=$1 number=$2
   shift 2
@@ -141,7 +141,7 @@ enter='
     "$(command -v chroot)" --userspec=65534:65534 --groups=65534 "$root" "${@:number+1}"
 '
 
-# Puts this very process into the control groups of the node.
+# Moves the current process into the node's cgroups.
 join() {
   local group
   [ ! -e "$run/joins" ] || while read -r group; do
@@ -149,11 +149,11 @@ join() {
   done <"$run/joins"
 }
 
-# Starts the node and prints its state when it runs. Takes what "enter" takes.
+# Starts the node, waits for its program to be executed, and prints its state. Takes the same arguments as $enter.
 launch() {
   local i name
   setsid unshare --mount --propagation private bash --norc --noprofile -c \
-    "run=$run; $(declare -f sign join); sign $run/node && join || exit; $enter" schism-node "$@" >>"$run/log" 2>&1 </dev/null &
+    "run=$run; $(declare -f write_pidfile join); write_pidfile $run/node && join || exit; $enter" schism-node "$@" >>"$run/log" 2>&1 </dev/null &
   disown
   for ((i = 0; i < 1000; i++)); do
     if alive "$run/node" && read -r name <"/proc/$pid/comm"; then
@@ -165,22 +165,22 @@ launch() {
   state
 }
 
-# Runs a tool beside the node to its end. Takes what "enter" takes.
-once() {
+# Runs a tool to completion with access to the node's data. Takes the same arguments as $enter.
+run_tool() {
   timeout -k 1 15 unshare --mount --propagation private bash --norc --noprofile -c "run=$run; $enter" schism-tool "$@"
 }
 
-# Deletes the data of a dead node and prints how many bytes that were.
+# Deletes the data of a dead node and prints its size in bytes.
 wipe() {
   du -sb "$run/data" | cut -f 1 && find "$run/data" -mindepth 1 -delete
 }
 
-# Writes standard input to a file in a new folder of the data.
-deposit() {
+# put_data_file DIR NAME: writes stdin to a file in a new subdirectory of the data directory.
+put_data_file() {
   mkdir "$run/data/$1" && cat >"$run/data/$1/$2" && chown -R 65534:65534 "$run/data/$1"
 }
 
-# Deletes all data but this folder, whose content takes its place. Prints nothing when there is no such folder.
+# replace DIR: replaces the node's data with the contents of this subdirectory. Prints nothing if it does not exist.
 replace() {
   [ -d "$run/data/$1" ] || return 0
   find "$run/data" -mindepth 1 -maxdepth 1 ! -name "$1" -exec rm -rf {} + \
@@ -188,37 +188,37 @@ replace() {
     && rmdir "$run/data/$1" && echo replaced
 }
 
-# The place of a folder of the run.
-place() {
+# run_path NAME: prints the absolute path of an entry in the run's directory.
+run_path() {
   echo "$run/$1"
 }
 
-# Unpacks a root folder from standard input.
+# unpack NAME: extracts a root file system from the tar archive on stdin.
 unpack() {
   mkdir -p "$run/$1"/{dev,proc} && tar -xf - --strip-components=1 -C "$run/$1"
 }
 
-# Writes standard input to a file that only the node can read.
+# receive PATH: writes stdin to a file that only the node can read.
 receive() {
   mkdir -p "${1%/*}" && (umask 077 && cat >"$1") && chown 65534:65534 "$1"
 }
 
-# What control groups need of the kernel.
-note() {
+# File operations for managing cgroups.
+write_lines() {
   printf '%s\n' "${@:2}" >"$run/$1"
 }
-change() {
+write_file() {
   printf %s "$2" >"$1"
 }
-under() {
+child_groups() {
   find "$1" -mindepth 1 -maxdepth 1 -type d 2>/dev/null | sort
 }
 
-# The log of the node: its last lines, its size, and all of it as it grows until the input ends.
-recent() {
+# Access to the node's log. follow streams the whole log until stdin is closed.
+log_tail() {
   tail -n "$1" "$run/log"
 }
-size() {
+log_size() {
   stat -c %s "$run/log"
 }
 follow() {
@@ -227,17 +227,18 @@ follow() {
   kill $!
 }
 
-# Makes a network device of our own, unless it is there. What is sent to it passes its queue, and then leaves by the card that it was meant for.
+# device NAME: creates an ifb device if it is missing. Packets redirected to it pass through its qdisc, and then leave
+# through their original interface.
 device() {
   ip link show "$1" >/dev/null 2>&1 && return
-  modprobe ifb numifbs=0 2>/dev/null # otherwise the module brings two devices
+  modprobe ifb numifbs=0 2>/dev/null # by default the module creates two devices
   ip link add name "$1" type ifb || return
   ip link set "$1" addrgenmode none 2>/dev/null
   ip link set "$1" up
 }
 
-# detour CHAIN ADDRESS DEVICE PRIORITY CONDITION: sends the packets of the run for this address through such a device.
-detour() {
+# redirect CHAIN ADDRESS DEVICE PRIORITY CONDITION: sends the run's packets for this address through an ifb device.
+redirect() {
   [[ $(ip -o route get "$2") =~ \ dev\ ([^ ]+) ]] || return
   nft -f - <<END
 add chain netdev schism $1 { type filter hook egress device "${BASH_REMATCH[1]}" priority $4; }
@@ -246,13 +247,13 @@ add rule netdev schism $1 ip daddr $2 tcp sport @peers $5 fwd to "$3"
 END
 }
 
-# Ends a detour, if it was begun.
-end_detour() {
+# end_redirect CHAIN: removes a redirect, if it exists.
+end_redirect() {
   ! nft list chain netdev schism "$1" >/dev/null 2>&1 || nft delete chain netdev schism "$1"
 }
 
-# Makes the machine whole again, what hurts most first.
-undo() {
+# Removes everything that a run has changed on this host, starting with the network faults, which are most disruptive.
+clean_up() {
   local name
   nft delete table inet schism 2>/dev/null
   nft delete table netdev schism 2>/dev/null
@@ -260,26 +261,26 @@ undo() {
     ip link delete "${name%:}"
   done
   erase "$run.over"
-  # After this, a node that is just starting cannot sign any more, and gives up.
+  # After the rename, a node that is still starting cannot write its pidfile, and exits.
   mv -T "$run" "$run.over" 2>/dev/null
   erase "$run.over"
 }
 
-# Kills the node of a run and removes the folder of that run.
+# erase DIR: kills the node of the run in DIR, and removes its cgroups and the directory.
 erase() {
   local i run=$1 groups
   groups=$(cat "$run/groups" 2>/dev/null)$'\n'
   for ((i = 0; i < 500; i++)); do
-    tell KILL
+    signal_node KILL
     swept 2>/dev/null && ! alive "$run/node" && break
     sleep 0.01
   done
   rm -rf --one-file-system "$run"
 }
 
-# The rules of a run match only its own ports, and forget these after ten seconds.
+# ports PEER_PORTS CLIENT_PORTS: refreshes the port sets that all rules match on. Entries expire after ten seconds.
 ports() {
-  # Only packet faults need this table, and not every kernel has its family.
+  # Ignore errors: only packet faults need this table, and not every kernel supports the netdev family.
   nft -f - 2>/dev/null <<END
 add table netdev schism
 add set netdev schism peers { type inet_service; flags timeout; timeout 10s; }
@@ -294,31 +295,31 @@ add element inet schism clients { $2 }
 END
 }
 
-# Takes the machine for a run, and makes it whole again as soon as the harness says so or has been silent for ten seconds.
-# guard RUN PEER-PORTS CLIENT-PORTS; then "on" every few seconds, and "end".
-guard() {
-  local word new
+# reaper RUN PEER_PORTS CLIENT_PORTS: acquires the host for a run, and then reads "heartbeat" lines from stdin.
+# Cleans up on "end", on EOF, or after ten seconds without a heartbeat.
+reaper() {
+  local message new
   trap '' HUP INT TERM PIPE
-  alive "$run/guard" || undo
+  alive "$run/guard" || clean_up
   new=$(mktemp -d "$home/new.XXXXXX") && mkdir "$new/data" && chmod 755 "$new" && chown 65534:65534 "$new/data" && : >"$new/log" || return
   echo "$1" >"$new/name"
-  sign "$new/guard"
+  write_pidfile "$new/guard"
   mv -T "$new" "$run" 2>/dev/null || {
     rm -rf "$new"
-    echo "another run has just taken it"
+    echo "another run has just acquired this host"
     return
   }
-  nft -f - <<END && ports "$2" "$3" && echo guarded
+  nft -f - <<END && ports "$2" "$3" && echo ready
 add table inet schism
 delete table inet schism
 add table inet schism
 add set inet schism peers { type inet_service; flags timeout; timeout 10s; }
 add set inet schism clients { type inet_service; flags timeout; timeout 10s; }
 END
-  while read -r -t 10 word && [ "$word" = on ]; do
+  while read -r -t 10 message && [ "$message" = heartbeat ]; do
     ports "$2" "$3" || ports "$2" "$3" || break
   done
-  [ "$word" = end ] || logger -t schism "the harness of run $1 is gone; its node, rules and files are removed"
-  undo
-  echo whole
+  [ "$message" = end ] || logger -t schism "lost the harness of run $1; removing its node, firewall rules and files"
+  clean_up
+  echo clean
 }

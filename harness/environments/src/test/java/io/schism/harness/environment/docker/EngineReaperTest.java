@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** Whether Testcontainers can be used with an engine that has certain images. */
+/** Tests the check that keeps Testcontainers from pulling its Ryuk image. */
 class EngineReaperTest {
     private static final String IMAGE = "testcontainers/ryuk:1";
 

@@ -21,7 +21,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What netem does to packets on a kernel that has it, and that all of it is gone after healing. One machine serves all tests. */
+/**
+ * Tests netem impairments on a real kernel, and checks that healing removes them completely. All tests share one VM.
+ */
 @Timeout(120)
 class NetemMachineTest {
     private static final List<Node> NODES =
@@ -43,7 +45,7 @@ class NetemMachineTest {
         assertThat(netem.refusal()).isEmpty();
         for (Node node : NODES) {
             for (Node other : NODES) {
-                ping(node, other, "-c 1"); // so that nobody asks for hardware addresses later
+                ping(node, other, "-c 1"); // fill the ARP caches
             }
         }
         before = NODES.stream().map(NetemMachineTest::state).toList();
@@ -53,7 +55,7 @@ class NetemMachineTest {
         String folder = System.getenv("SCHISM_NETEM_VM");
         assumeTrue(
                 folder != null,
-                "needs sch_netem in a virtual machine: start it by harness/environments/src/test/netem/netem-in-a-vm.sh");
+                "needs sch_netem in a virtual machine: run harness/environments/src/test/netem/netem-in-a-vm.sh");
         return Path.of(String.valueOf(folder));
     }
 
@@ -122,7 +124,7 @@ class NetemMachineTest {
             Pings spared = ping(ONE, THREE, "-c 50 -i 0.005");
 
             report("corrupt 30 %", hit, spared, corrupt);
-            // A bit of the sender's hardware address may be the one that is flipped, which nobody minds.
+            // The flipped bit may be in the source MAC address, in which case the packet is still accepted.
             assertThat(300L - hit.answers.size()).isBetween(30L, corrupt.affected());
             assertThat(corrupt.affected()).isBetween(50L, 140L);
             assertThat(spared.answers).hasSize(50);
@@ -175,7 +177,7 @@ class NetemMachineTest {
             corrupt.close();
             doubled.close();
             Pings left = ping(ONE, TWO, "-c 20 -i 0.01");
-            report("what is left: delay 100 ms both ways", left, ping(TWO, THREE, "-c 5 -i 0.01"), second);
+            report("remaining: delay 100 ms both ways", left, ping(TWO, THREE, "-c 5 -i 0.01"), second);
             assertThat(left.answers).hasSize(20);
             assertThat(left.least()).isBetween(200.0, 250.0);
             assertThat(ping(ONE, THREE, "-c 5 -i 0.01").least()).isGreaterThan(100);
@@ -223,18 +225,18 @@ class NetemMachineTest {
                 machine.run(from, "ping -n " + how + " 10.0.0." + to.name().substring(1) + " || true"));
     }
 
-    /** All that tc and the kernel know of, without counters and ages. */
+    /** Returns the node's qdiscs, interfaces and filters, without counters and timestamps. */
     private static String state(Node node) {
         return machine.run(
                 node, "tc qdisc show; ip -o link show; tc filter show dev eth0; tc filter show dev eth0 egress 2>&1");
     }
 
     private static void report(String what, Pings hit, Pings spared, Imposed imposed) {
-        System.out.println(
-                what + ": on the link " + hit + "; on another " + spared + "; netem counted " + imposed.affected());
+        System.out.println(what + ": impaired link: " + hit + "; control link: " + spared + "; netem counted "
+                + imposed.affected());
     }
 
-    /** What ping saw, in the order in which it came. */
+    /** The replies that ping received, in order of arrival. */
     private static final class Pings {
         private final List<Integer> answers = new ArrayList<>();
         private final List<Double> times = new ArrayList<>();
@@ -266,12 +268,12 @@ class NetemMachineTest {
         @Override
         public String toString() {
             List<Double> sorted = times.stream().sorted().toList();
-            return answers.size() + " answers"
+            return answers.size() + " replies"
                     + (sorted.isEmpty()
                             ? ""
                             : " in " + sorted.get(0) + " to " + sorted.get(sorted.size() - 1) + " ms, median "
                                     + sorted.get(sorted.size() / 2))
-                    + ", " + doubles + " twice, " + overtaken() + " late";
+                    + ", " + doubles + " duplicated, " + overtaken() + " reordered";
         }
     }
 }

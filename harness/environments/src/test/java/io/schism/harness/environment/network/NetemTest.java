@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The commands, word for word, and what is read from answers that tc of Linux 6.1 really gave. */
+/** Tests the exact tc commands, and the parsing of tc output recorded on Linux 6.1. */
 class NetemTest {
     private static final Netem DELAY =
             netem(new LinkImpairment.Delay(Duration.ofMillis(50), Duration.ofMillis(10), 0.25));
@@ -107,7 +107,7 @@ class NetemTest {
 
         assertThatThrownBy(delay::close)
                 .isInstanceOf(FaultException.class)
-                .hasMessageStartingWith("could not be taken away: qdisc ");
+                .hasMessageStartingWith("could not remove netem impairment: qdisc ");
         assertThat(delay.affected()).isEqualTo(32);
 
         shown = BEFORE;
@@ -149,7 +149,7 @@ class NetemTest {
                 command -> {
                     if (command.startsWith("tc -batch")) {
                         throw new FaultException(
-                                "in a pod: tc; }: Error: Specified qdisc kind is unknown.\nCommand failed -:1");
+                                "in a sidecar: tc; }: Error: Specified qdisc kind is unknown.\nCommand failed -:1");
                     }
                     return shell(command);
                 },

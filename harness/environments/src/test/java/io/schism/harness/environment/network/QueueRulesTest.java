@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The commands, word for word: not every kernel can run each of them. */
+/** Compares the commands as text, because not every kernel can run both backends. */
 class QueueRulesTest {
     private static final List<End> ENDS =
             List.of(new End(false, Node.CLIENTS, "10.0.0.2"), new End(true, Node.CLIENTS, "10.0.0.1"));

@@ -15,18 +15,18 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The machine that {@code harness/environments/src/test/netem/make-vm.sh} makes, with the namespaces n1 to n3 in the place of pods. Commands go over its
- * serial port, one at a time, and have a minute.
+ * Runs the VM built by {@code harness/environments/src/test/netem/make-vm.sh}, in which network namespaces n1 to n3
+ * stand in for sidecars. Commands are sent over the serial port, one at a time, with a one-minute timeout.
  */
 final class VirtualMachine implements Machines.Shells, AutoCloseable {
-    private static final String END = "schism-end-of-answer-";
+    private static final String END = "schism-end-of-output-";
 
     private final Process qemu;
     private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
     private final OutputStream commands;
     private int number;
 
-    /** Boots it; {@code without} is a module that its kernel shall not have, or empty. */
+    /** Boots the VM. {@code without} names a kernel module to remove, or is empty. */
     VirtualMachine(Path folder, String without) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of("qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-m", "512"));
@@ -45,7 +45,7 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
         reader.start();
         commands = qemu.getOutputStream();
         while (!next("to boot").startsWith("schism-vm: ready")) {
-            // what the firmware says
+            // Skip the boot messages.
         }
     }
 
@@ -56,7 +56,7 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
                 answers.add(line);
             }
         } catch (IOException ended) {
-            return; // whoever waits says so
+            return; // the waiting caller reports a timeout
         }
     }
 
@@ -64,12 +64,12 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
         try {
             String line = answers.poll(60, TimeUnit.SECONDS);
             if (line == null) {
-                throw new FaultException("the machine took more than a minute " + what);
+                throw new FaultException("timed out after 60 s waiting for the VM " + what);
             }
             return line;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted while waiting for the machine", e);
+            throw new FaultException("interrupted while waiting for the VM", e);
         }
     }
 
@@ -83,7 +83,7 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
                     .getBytes(StandardCharsets.UTF_8));
             commands.flush();
             while (true) {
-                String line = next("for: " + command + "; said until then: " + answer);
+                String line = next("to run: " + command + "; output so far: " + answer);
                 if (!line.startsWith(end)) {
                     answer.append(line).append('\n');
                     continue;
@@ -95,7 +95,7 @@ final class VirtualMachine implements Machines.Shells, AutoCloseable {
                 return text;
             }
         } catch (IOException e) {
-            throw new FaultException("the machine does not answer: " + e.getMessage(), e);
+            throw new FaultException("cannot write to the VM: " + e.getMessage(), e);
         }
     }
 

@@ -14,15 +14,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A harness of its own process, to be killed: two nodes, one frozen and one paused, cut off from each other. Prints their processes, waits for ever. */
+/**
+ * A harness that tests start in a separate JVM and then kill. It starts two nodes, freezes one, pauses the other and
+ * partitions them. It then prints their PIDs and blocks forever.
+ */
 final class DoomedHarness {
-    /** The name of the run. All test machines have one kernel, so tests in two JVMs would otherwise share their control groups. */
+    /**
+     * The run's name. It is unique per JVM, because all test hosts share one kernel and their cgroup names would
+     * otherwise collide.
+     */
     static final String RUN =
             System.getProperty("run", "test" + ProcessHandle.current().pid());
 
     private DoomedHarness() {}
 
-    /** The options of a run whose nodes only sleep. */
+    /** Returns the options of a run whose nodes only sleep. */
     static SshOptions sleepers(List<String> hosts, Path logs) {
         return new SshOptions(
                 RUN,

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real logins, as people have them. */
+/** Tests logins against a real sshd. */
 @Timeout(300)
 final class LoginTest {
-    /** Two users; the shell of both takes nothing but plain words, and sudo asks the second one for a password. */
+    /** Creates two users whose login shell accepts only plain words. The second user needs a password for sudo. */
     private static final String USERS = """
             cd /run
             printf '#!/bin/bash\\n[[ $2 == *[^a-z\\ -]* ]] && exit 9\\nexec $2\\n' >shell
@@ -60,7 +60,7 @@ final class LoginTest {
         }
     }
 
-    /** The second machine is behind the first one. */
+    /** The second host is reached through the first one. */
     @Test
     void anOrdinaryUserCanDoItThroughAJumpHostAndWithFewSessions() throws IOException {
         String address = Files.readString(folder.resolve("m2")).split(" ")[3];
@@ -90,18 +90,18 @@ final class LoginTest {
         List<String> keys = Files.readAllLines(known);
         String second = keys.get(1).split(" ")[0];
         String other = Files.readString(folder.resolve("key.pub")).split(" ")[1];
-        // The second machine has another key than the known one; nobody knows that of the third.
+        // Replace the known host key of m2 with a different one, and omit that of m3.
         Files.write(known, List.of(keys.get(0), second + " ssh-ed25519 " + other));
 
         List<Finding> findings =
                 SshHosts.findings(new SshProgram(machines.ssh()), List.of("m1", "bob@m1", "eve@m1", "m2", "m3"));
 
         assertThat(findings).extracting(Finding::works).containsExactly(true, false, false, false, false);
-        assertThat(findings.get(1).words()).startsWith("sudo wants a password; allow");
-        assertThat(findings.get(2).words()).startsWith("no key lets you in without a password");
+        assertThat(findings.get(1).words()).startsWith("sudo requires a password; allow");
+        assertThat(findings.get(2).words()).startsWith("public key authentication failed");
         assertThat(findings.get(3).words())
-                .startsWith("its host key is not the known one")
+                .startsWith("the host key has changed")
                 .endsWith("ssh-keygen -R m2");
-        assertThat(findings.get(4).words()).startsWith("its host key is not known; log in once by hand");
+        assertThat(findings.get(4).words()).startsWith("the host key is unknown; log in once manually");
     }
 }

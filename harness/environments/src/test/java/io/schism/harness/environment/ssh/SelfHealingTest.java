@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Machines become whole by themselves when the harness is gone, and only then. */
+/** Tests that hosts clean themselves up when the harness is gone, and not before. */
 @Timeout(300)
 final class SelfHealingTest {
     private static final List<String> MACHINES = List.of("m1", "m2");
-    /** Longer than a machine waits for a sign of life. */
+    /** Longer than the reaper's heartbeat timeout. */
     private static final long SILENCE_NANOS = 12_000_000_000L;
 
     @TempDir
@@ -60,7 +60,7 @@ final class SelfHealingTest {
                                 .split(" "))
                 .map(Long::valueOf)
                 .toList();
-        assertThat(reached()).as("the cut").isFalse();
+        assertThat(reached()).as("m2 is reachable despite the partition").isFalse();
         assertThat(nodes).allMatch(SelfHealingTest::alive);
     }
 
@@ -87,30 +87,30 @@ final class SelfHealingTest {
 
         Await.until("the nodes are dead", () -> nodes.stream().noneMatch(SelfHealingTest::alive));
         for (String machine : MACHINES) {
-            Await.until("nothing is left, and nothing of others is gone", () -> whole(machine));
+            Await.until("the host is back in its initial state", () -> whole(machine));
         }
         assertThat(reached()).isTrue();
     }
 
-    /** A harness that was stopped is like one whose cable was pulled: its connections stay, and nothing comes. */
+    /** A stopped harness simulates a pulled network cable: its connections stay open, but it sends nothing. */
     @Test
     void theKernelForgetsTheRulesWhereTheGuardIsDeadToo() throws IOException, InterruptedException {
         signal("STOP", harness.pid());
         machines.run("m1", "read -r pid rest </var/lib/schism/run/guard; kill -KILL $pid");
 
-        Await.until("the silence was noticed", () -> whole("m2") && !alive(nodes.get(1)));
+        Await.until("the reaper on m2 has cleaned up", () -> whole("m2") && !alive(nodes.get(1)));
         Await.until("packets pass again", this::reached);
-        assertThat(alive(nodes.get(0))).as("nobody was there to end it").isTrue();
+        assertThat(alive(nodes.get(0))).as("the node survives without a reaper").isTrue();
         harness.destroyForcibly().waitFor();
 
         SshProgram ssh = new SshProgram(machines.ssh());
         assertThat(SshHosts.clean(ssh, MACHINES))
-                .containsExactly("m1: removed what run " + DoomedHarness.RUN + " had left", "m2: nothing to clean up");
+                .containsExactly("m1: removed the leftovers of run " + DoomedHarness.RUN, "m2: nothing to clean up");
         assertThat(alive(nodes.get(0))).isFalse();
         assertThat(whole("m1")).isTrue();
     }
 
-    /** Whether the kernel of the second machine answers the first one on a port of the run. */
+    /** Returns whether m1 can reach m2 on one of the run's ports. */
     private boolean reached() {
         try {
             String address = machines.run("m2", "set -- $(ip -4 -o address show eth0); echo ${4%/*}");

@@ -67,7 +67,7 @@ final class SshEnvironmentTest {
             try (Imposed cut = environment.network().impose(new LinkImpairment.Drop(), List.of(LINK))) {
                 assertThat(answered(environment)).isZero();
                 assertThat(cut.affected()).isPositive();
-                assertThat(other()).as("a port that is not the run's").contains("refused");
+                assertThat(other()).as("an unrelated port").contains("refused");
             }
             assertThat(answered(environment)).isEqualTo(1);
 
@@ -75,7 +75,7 @@ final class SshEnvironmentTest {
                     environment.network().impose(new LinkImpairment.Drop(), List.of(new Link(Node.CLIENTS, N2)))) {
                 assertThat(answered(environment)).as("peers").isEqualTo(1);
                 assertThat(environment.processes().state(N2))
-                        .as("we still get there")
+                        .as("SSH still works")
                         .isEqualTo(State.RUNNING);
                 assertThat(cut.affected()).isZero();
             }
@@ -133,7 +133,7 @@ final class SshEnvironmentTest {
         }
     }
 
-    /** What netem then does to them needs a kernel that has it: see {@code .ci/virtual-machines}. */
+    /** Covers only the redirect. Testing netem itself needs a kernel that has it; see {@code .ci/virtual-machines}. */
     @Test
     void onlyPacketsOfTheRunTakeADetourAndTheGuardRemovesIt() throws IOException, InterruptedException {
         String lacks = machines.run(
@@ -149,7 +149,7 @@ final class SshEnvironmentTest {
                 SshMachine machine = new SshMachine(program, "m1", N1, () -> {})) {
             machine.take(DoomedHarness.RUN);
             machine.run("device", "schism0");
-            machine.run("detour", "one", peer, "schism0", 1);
+            machine.run("redirect", "one", peer, "schism0", 1);
 
             assertThat(machines.run("m1", "true >/dev/tcp/" + peer + "/22; " + passed))
                     .contains("refused", " 0 pkt");
@@ -157,14 +157,14 @@ final class SshEnvironmentTest {
             assertThat(machines.run("m1", ofTheRun)).contains("refused", " 1 pkt");
             assertThat(machines.run("m1", "tc qdisc show dev eth0")).isEqualTo(card);
 
-            machine.run("end_detour", "one");
+            machine.run("end_redirect", "one");
             assertThat(machines.run("m1", ofTheRun)).contains("refused", " 1 pkt");
-            machine.run("detour", "two", peer, "schism0", 1);
+            machine.run("redirect", "two", peer, "schism0", 1);
         }
         assertThat(machines.traces("m1")).isEqualTo(before);
     }
 
-    /** Otherwise a drift would begin with a jump of days. */
+    /** Without this offset, a clock drift would start with a jump of days. */
     @Test
     void knowsTheMonotonicClockOfAMachineThatWasStartedEarlier() throws IOException {
         assumeTrue(Files.exists(Path.of("/proc/self/ns/time")), "needs time namespaces");
@@ -189,7 +189,7 @@ final class SshEnvironmentTest {
 
         assertThatThrownBy(() -> environment("m1", "m3", "nowhere"))
                 .isInstanceOf(EnvironmentException.class)
-                .hasMessageContaining("m3: nobody has said that it may be broken")
+                .hasMessageContaining("m3: fault injection is not enabled on this host")
                 .hasMessageContaining("ssh m3 'sudo mkdir -p /var/lib/schism")
                 .hasMessageContaining("nowhere: ssh: Could not resolve hostname");
 
@@ -201,15 +201,14 @@ final class SshEnvironmentTest {
     @Test
     void refusesAMachineThatHasTwoNamesOrIsInUse() throws IOException {
         Files.copy(folder.resolve("m1"), folder.resolve("alias"));
-        assertThatThrownBy(() -> environment("m1", "alias"))
-                .hasMessageContaining("alias: it is the same machine as m1");
+        assertThatThrownBy(() -> environment("m1", "alias")).hasMessageContaining("alias: same host as m1");
 
         try (SshEnvironment first = environment("m1")) {
             assertThat(first.nodes()).containsExactly(N1);
             assertThatThrownBy(() -> environment("m1"))
-                    .hasMessageContaining("m1: run " + DoomedHarness.RUN + " uses it");
+                    .hasMessageContaining("m1: in use by run " + DoomedHarness.RUN + ";");
             assertThat(SshHosts.clean(new SshProgram(machines.ssh()), List.of("m1")))
-                    .containsExactly("m1: left alone, because run " + DoomedHarness.RUN + " still uses it");
+                    .containsExactly("m1: skipped, in use by run " + DoomedHarness.RUN);
             assertThat(first.lost()).isEmpty();
         }
     }
@@ -239,7 +238,8 @@ final class SshEnvironmentTest {
     void refusesThisMachineAndABusyPort() throws IOException, InterruptedException {
         Needs.program("perl", "perl");
         Files.writeString(folder.resolve("here"), ProcessHandle.current().pid() + " 127.0.0.1 1 127.0.0.1 22\n");
-        assertThatThrownBy(() -> environment("here")).hasMessageContaining("here: the harness runs on this machine");
+        assertThatThrownBy(() -> environment("here"))
+                .hasMessageContaining("here: the harness itself runs on this host");
 
         String listen = "$| = 1; my $socket = IO::Socket::INET->new(LocalPort => " + SshMachine.PEER_PORT
                 + ", Listen => 1) or die; print qq(up\\n); sleep 60";
@@ -249,7 +249,7 @@ final class SshEnvironmentTest {
         try {
             assertThat(busy.inputReader().readLine()).isEqualTo("up");
             assertThatThrownBy(() -> environment("m2"))
-                    .hasMessageContaining("m2: another program uses port " + SshMachine.PEER_PORT);
+                    .hasMessageContaining("m2: port " + SshMachine.PEER_PORT + " is already in use");
         } finally {
             busy.destroyForcibly().waitFor();
         }
@@ -261,9 +261,9 @@ final class SshEnvironmentTest {
         try (SshEnvironment environment = environment("m2")) {
             machines.run("m2", "read -r pid rest </var/lib/schism/run/guard; kill -KILL $pid");
 
-            Await.until("the loss is known", () -> environment.lost().isPresent());
+            Await.until("the loss is detected", () -> environment.lost().isPresent());
 
-            assertThat(environment.lost()).contains("the connection to m2 has ended");
+            assertThat(environment.lost()).contains("lost the connection to m2");
         }
         assertThat(machines.run("m2", "ls /var/lib/schism")).isEqualTo("may-break");
     }

@@ -14,22 +14,25 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Machines {@code m1}, {@code m2}, … made of network namespaces of this one, which {@link #ssh} reaches. They vanish with this process. */
+/**
+ * Simulates SSH hosts {@code m1}, {@code m2}, … with network namespaces, reachable through {@link #ssh}. They are
+ * removed when this process exits.
+ */
 public final class TestMachines implements AutoCloseable {
     private final Path folder;
     private final Process script;
 
     /**
-     * Makes them; the test is skipped where that cannot be done.
+     * Creates the hosts, or skips the test if that is not possible here.
      *
-     * @param folder empty, for keys and names
-     * @param kind {@code entered}, or {@code sshd} for real logins
-     * @param variables of the script
+     * @param folder an empty directory for keys and host addresses
+     * @param kind {@code sshd} for real logins, or {@code entered} to enter the namespaces directly
+     * @param variables environment variables for {@code machines.sh}
      */
     public TestMachines(Path folder, int number, String kind, Map<String, String> variables) throws IOException {
         Needs.program("ip", "iproute2");
         Needs.program("nft", "nftables");
-        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to make network namespaces");
+        assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to create network namespaces");
         this.folder = folder;
         Path file = folder.resolve("machines.sh");
         try (InputStream in = TestMachines.class.getResourceAsStream("machines.sh")) {
@@ -44,22 +47,22 @@ public final class TestMachines implements AutoCloseable {
         assertThat(answer).as(Files.readString(folder.resolve("errors"))).isEqualTo("ready");
     }
 
-    /** Machines without sshd, which is quick. */
+    /** Creates hosts without sshd, which is faster. */
     public TestMachines(Path folder, int number) throws IOException {
         this(folder, number, "entered", Map.of());
     }
 
-    /** What stands in for ssh. */
+    /** Returns the path of the script that replaces {@code ssh}. */
     public String ssh() {
         return folder.resolve("ssh").toString();
     }
 
-    /** For a harness of its own process. */
+    /** Returns the environment variables that let a harness in another process reach these hosts. */
     public Map<String, String> variables() {
         return Map.of("SCHISM_SSH", ssh());
     }
 
-    /** What a command prints on a machine, beside the harness. */
+    /** Runs a command on a host, bypassing the harness, and returns its output. */
     public String run(String machine, String command) throws IOException, InterruptedException {
         String namespaces = Files.readString(folder.resolve(machine)).split(" ")[0];
         Process process = new ProcessBuilder(List.of(
@@ -79,7 +82,7 @@ public final class TestMachines implements AutoCloseable {
         return printed;
     }
 
-    /** All that a run may have changed on a machine. */
+    /** Returns a snapshot of all host state that a run can change. */
     public String traces(String machine) throws IOException, InterruptedException {
         return run(
                 machine,

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The image of Schism itself, which tests nodes that are processes in its own container. Needs no privilege there. Stateless. */
+/**
+ * Defines the image of Schism itself. It runs nodes as processes inside its own container, which needs no privileges.
+ */
 final class HarnessRecipe {
-    /** What the guard, the launcher, the disks and docs/nightly/kubernetes.yaml call. */
+    /** Programs used by the reaper, the launcher script, the disks and docs/nightly/kubernetes.yaml. */
     private static final List<String> TOOLS =
             List.of("sleep", "cat", "kill", "mkdir", "cp", "rm", "rmdir", "mv", "ls", "env", "setsid", "ps");
 
@@ -21,7 +23,10 @@ final class HarnessRecipe {
 
     private HarnessRecipe() {}
 
-    /** The image that starts this class, with these programs of tested systems, by their places in it. */
+    /**
+     * Returns an image that runs the given main class. {@code systems} maps paths in the image to local binaries of the
+     * systems under test.
+     */
     static Recipe harness(Class<?> main, Map<String, Path> systems) {
         Map<String, Path> programs = new TreeMap<>(systems);
         programs.put("/bin/sh", Programs.need("bash", "bash"));

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The images that Schism makes itself out of what is installed here. One is built when it is first needed and then kept; its tag changes
- * with its content. Safe for several threads.
+ * Builds container images from locally installed programs. An image is built on first use and then cached; its tag
+ * changes with its content. Thread-safe.
  */
 public final class LocalImages {
     static final String FAMILY = "schism/";
@@ -32,39 +32,39 @@ public final class LocalImages {
     private final Consumer<String> progress;
 
     /**
-     * Images of an engine.
+     * Creates an image builder for an engine.
      *
-     * @param client the engine
-     * @param progress told in a line what is being built
+     * @param client the engine's client
+     * @param progress receives one-line progress messages
      */
     public LocalImages(DockerClient client, Consumer<String> progress) {
         this.client = client;
         this.progress = progress;
     }
 
-    /** The image of the side container. */
+    /** Returns the sidecar image, building it if necessary. */
     public String pod() {
         return built(PodRecipe.pod());
     }
 
     /**
-     * The image of Schism itself.
+     * Returns the image of Schism itself, building it if necessary.
      *
-     * @param main what its command starts
-     * @param systems programs of tested systems, by their places in the image
+     * @param main the main class that the image's {@code schism} command runs
+     * @param systems local binaries of the systems under test, keyed by their paths in the image
      */
     public String harness(Class<?> main, Map<String, Path> systems) {
         return built(HarnessRecipe.harness(main, systems));
     }
 
-    /** The command that runs the shaper in the image of the side container. */
+    /** Returns the command that runs the shaper in the sidecar image. */
     public static String shaper() {
         return PodRecipe.SHAPER;
     }
 
     /**
-     * Turns how a program is started on this machine into how it is started in an image that was made by a {@link Recipe}: programs by their
-     * names, Java and its class path by their places there.
+     * Translates a local command line for an image built from a {@link Recipe}. Native programs are invoked by name;
+     * {@code java} and its class path are mapped to their paths in the image.
      */
     public static Launch inImage(Launch here) {
         List<String> command = new ArrayList<>(here.command());
@@ -75,21 +75,21 @@ public final class LocalImages {
         return new Launch(command, environment, here.files());
     }
 
-    /** All images of Schism that the engine has, with their sizes in bytes. */
+    /** Lists the Schism images in the engine. */
     public List<Built> list() {
-        List<Built> built = new ArrayList<>();
+        List<Built> images = new ArrayList<>();
         for (Image image : client.listImagesCmd().exec()) {
             String[] tags = image.getRepoTags();
             for (String tag : tags == null ? new String[0] : tags) {
                 if (tag.startsWith(FAMILY)) {
-                    built.add(new Built(tag, image.getSize()));
+                    images.add(new Built(tag, image.getSize()));
                 }
             }
         }
-        return built;
+        return images;
     }
 
-    /** Removes all images of Schism that no container uses; answers with those that are gone. */
+    /** Removes all Schism images that no container uses, and returns the removed images. */
     public List<Built> removeAll() {
         List<Built> gone = new ArrayList<>();
         for (Built image : list()) {
@@ -104,7 +104,7 @@ public final class LocalImages {
         return gone;
     }
 
-    /** The image of this recipe, which is built when the engine has not got it. */
+    /** Builds the image unless the engine already has it, and returns its reference. */
     public synchronized String built(Recipe recipe) {
         try {
             client.inspectImageCmd(recipe.reference()).exec();
@@ -143,10 +143,10 @@ public final class LocalImages {
     }
 
     /**
-     * An image that is there.
+     * An image that exists in the engine.
      *
-     * @param reference {@code schism/etcd:3.4.23-0123456789ab}
-     * @param bytes its size
+     * @param reference the repository and tag, such as {@code schism/etcd:3.4.23-0123456789ab}
+     * @param bytes the size of the image
      */
     public record Built(String reference, long bytes) {}
 }

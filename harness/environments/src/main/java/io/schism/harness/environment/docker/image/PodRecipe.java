@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 
 /**
- * The image of the side containers: a shell, the programs that change and show the network, and the {@link Shaper} with a small runtime.
- * Of this program it holds the shaper's classes alone, so that a change elsewhere makes no new image. Stateless.
+ * Defines the sidecar image: a shell, network tools, and the {@link Shaper} with a minimal Java runtime. The shaper's
+ * classes are the only Schism code in it, so other code changes do not trigger a rebuild.
  */
 final class PodRecipe {
     private static final String MODULES = "java.base,jdk.unsupported";
@@ -31,7 +31,7 @@ final class PodRecipe {
     private static final Pattern LIBRARY = Pattern.compile("(jnr-ffi|jffi|asm|jnr-a64asm|jnr-x86asm)-\\w.*\\.jar");
     private static final Pattern EXTENSION = Pattern.compile("libxt_(NFQUEUE|mark|standard)\\.so");
 
-    /** The command that runs the shaper; its heap is enough for ten packets a millisecond. */
+    /** The command that runs the shaper. The heap is sized for ten packets per millisecond. */
     static final String SHAPER = Recipe.RUNTIME
             + "/bin/java -Xmx48m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "
             + JvmOptions.ALLOW_NATIVE_ACCESS + " " + JvmOptions.ALLOW_UNSAFE + " -cp " + CLASSES
@@ -57,7 +57,7 @@ final class PodRecipe {
                 Programs.need("ip", "iproute2"),
                 Programs.need("tc", "iproute2"),
                 Programs.need("ss", "iproute2")));
-        // Needed only on kernels whose nftables cannot queue; the pod finds out which kernel it has.
+        // Fallback for kernels whose nftables cannot queue packets; the sidecar probes for that at run time.
         SearchPath.findAnywhere("iptables-legacy").ifPresent(programs::add);
         SearchPath.findAnywhere("iptables-legacy-restore").ifPresent(programs::add);
         List<Path> extensions = filterExtensions();
@@ -79,7 +79,7 @@ final class PodRecipe {
                 });
     }
 
-    /** What iptables loads when it runs: the match for marks, the target for queues, and the standard target. */
+    /** Returns the extensions that iptables loads at run time: the mark match, and the NFQUEUE and standard targets. */
     private static List<Path> filterExtensions() {
         Path libraries = Path.of("/usr/lib");
         try (Stream<Path> found = Files.find(
@@ -89,11 +89,11 @@ final class PodRecipe {
                         && EXTENSION.matcher(path.getFileName().toString()).matches())) {
             return found.sorted().toList();
         } catch (IOException | UncheckedIOException unreadable) {
-            return List.of(); // iptables says in the pod what it misses
+            return List.of(); // iptables reports missing extensions when it runs
         }
     }
 
-    /** The shaper's classes and the libraries it calls the kernel through, by their place in the image. */
+    /** Returns the shaper's classes and its FFI libraries, keyed by their paths in the image. */
     private static Map<String, byte[]> shaperFiles() {
         Map<String, byte[]> files = new TreeMap<>();
         try {
@@ -116,7 +116,7 @@ final class PodRecipe {
                 fromJar(origin, files);
             }
         } catch (IOException | URISyntaxException e) {
-            throw new EnvironmentException("cannot read what the shaper is made of: " + e.getMessage(), e);
+            throw new EnvironmentException("cannot read the shaper's classes and libraries: " + e.getMessage(), e);
         }
         return files;
     }

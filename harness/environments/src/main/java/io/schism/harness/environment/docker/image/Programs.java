@@ -7,25 +7,26 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Programs installed on this machine. Stateless. */
+/** Locates and runs locally installed programs. */
 public final class Programs {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private Programs() {}
 
     /**
-     * Where a program is that must be there.
+     * Returns the path of a required program.
      *
-     * @param debianPackage the package to name when it is missing
+     * @param debianPackage the package to suggest if the program is missing
+     * @throws EnvironmentException if the program is not installed
      */
     public static Path need(String name, String debianPackage) {
         return SearchPath.findAnywhere(name)
-                .orElseThrow(() -> new EnvironmentException("no " + name
-                        + " on this machine to build an image of; install it (Debian: apt-get install " + debianPackage
+                .orElseThrow(() -> new EnvironmentException("cannot build the image: " + name
+                        + " is not installed; install it (Debian: apt-get install " + debianPackage
                         + ")"));
     }
 
-    /** What a program prints, both streams. */
+    /** Runs a command and returns its combined stdout and stderr. */
     static String output(String... command) {
         try {
             Subprocess.Result result = Subprocess.run(TIMEOUT, command);

@@ -21,13 +21,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * How an image is made out of what this machine has. {@link LocalImages#built} follows it. Immutable.
+ * Specifies an image assembled from local files, which {@link LocalImages#built} builds. Immutable.
  *
- * <p>A system says here what its nodes need: {@link #ofPrograms} for native programs, {@link #ofThisProgram} for nodes that are Java and on
- * the class path of the harness.
+ * <p>A system under test declares what its nodes need with {@link #ofPrograms} for native binaries, or with
+ * {@link #ofThisProgram} for Java nodes on the harness's class path.
  */
 public final class Recipe {
-    /** Where the Java runtime is in an image made by {@link #ofThisProgram}. */
+    /** The path of the Java runtime in an image specified by {@link #ofThisProgram}. */
     static final String RUNTIME = "/opt/runtime";
 
     private static final String JARS = "/opt/schism";
@@ -38,11 +38,11 @@ public final class Recipe {
     private final Supplier<RootFilesystem> filesystem;
 
     /**
-     * A recipe.
+     * Creates an image specification.
      *
-     * @param reference repository and tag; the tag must change whenever the content does
-     * @param contents where the content comes from, for people
-     * @param filesystem collects the files; called only when there is no such image yet
+     * @param reference the repository and tag; the tag must change whenever the content does
+     * @param contents a human-readable description of the content
+     * @param filesystem collects the files; called only if the image has to be built
      */
     Recipe(String reference, String contents, Supplier<RootFilesystem> filesystem) {
         this.reference = reference;
@@ -51,11 +51,11 @@ public final class Recipe {
     }
 
     /**
-     * Programs of this machine, in {@code /usr/bin} of the image, with the shared libraries they need.
+     * Specifies an image with local binaries in {@code /usr/bin}, plus their shared libraries.
      *
-     * @param name name of the image: {@code etcd} makes {@code schism/etcd}
-     * @param version begins the tag
-     * @param programs their paths, the most important one first
+     * @param name the image name; {@code etcd} becomes {@code schism/etcd}
+     * @param version the prefix of the tag
+     * @param programs the paths of the binaries, main binary first
      */
     public static Recipe ofPrograms(String name, String version, List<Path> programs) {
         List<Path> all = List.copyOf(programs);
@@ -70,9 +70,10 @@ public final class Recipe {
     }
 
     /**
-     * The class path of the harness and a runtime cut out of this JDK, for nodes that are started with {@code java} and a {@code CLASSPATH}.
+     * Specifies an image with the harness's class path and a jlink runtime from the current JDK, for nodes that are
+     * started with {@code java} and a {@code CLASSPATH}.
      *
-     * @param name name of the image: {@code raft} makes {@code schism/raft}
+     * @param name the image name; {@code raft} becomes {@code schism/raft}
      */
     public static Recipe ofThisProgram(String name) {
         List<Path> classPath = classPath().sorted().toList();
@@ -80,11 +81,11 @@ public final class Recipe {
         hashed.add(javaHome().resolve("release"));
         return new Recipe(
                 LocalImages.FAMILY + name + ":" + digest(hashed, Map.of()),
-                "this program on " + System.getProperty("java.vm.name") + " " + System.getProperty("java.version"),
+                "Schism on " + System.getProperty("java.vm.name") + " " + System.getProperty("java.version"),
                 Recipe::withThisProgram);
     }
 
-    /** The class path of the harness and a runtime for it. */
+    /** Returns a file system with the harness's class path and a Java runtime. */
     static RootFilesystem withThisProgram() {
         RootFilesystem files = withRuntime(new RootFilesystem().folder("/data"), MODULES);
         classPath().sorted().forEach(entry -> {
@@ -97,7 +98,7 @@ public final class Recipe {
         return files;
     }
 
-    /** {@code schism/etcd:3.4.23-0123456789ab}. */
+    /** Returns the repository and tag, such as {@code schism/etcd:3.4.23-0123456789ab}. */
     String reference() {
         return reference;
     }
@@ -106,12 +107,12 @@ public final class Recipe {
         return contents;
     }
 
-    /** Changes with the content; letters, digits, dots and dashes. */
+    /** Returns the tag, which changes with the content. It consists of letters, digits, dots and dashes. */
     public String tag() {
         return reference.substring(reference.indexOf(':') + 1);
     }
 
-    /** Writes the files as a tar archive, each under {@code rootfs/}. */
+    /** Writes the files as a tar archive, under {@code rootfs/}. */
     public void writeTo(OutputStream out) throws IOException {
         filesystem().writeTo(out);
     }
@@ -120,7 +121,7 @@ public final class Recipe {
         return filesystem.get();
     }
 
-    /** The files and a runtime with these modules, cut out of this JDK. */
+    /** Adds a Java runtime with the given modules, built by jlink from the current JDK. */
     static RootFilesystem withRuntime(RootFilesystem files, String modules) {
         try {
             Path work = ScratchFiles.folder("image");
@@ -136,7 +137,7 @@ public final class Recipe {
                     runtime.toString());
             return files.tree(runtime, RUNTIME).onceWritten(() -> delete(work));
         } catch (IOException e) {
-            throw new EnvironmentException("cannot make room for a runtime in an image: " + e.getMessage(), e);
+            throw new EnvironmentException("cannot create a temporary directory for jlink: " + e.getMessage(), e);
         }
     }
 
@@ -152,7 +153,7 @@ public final class Recipe {
         return Path.of(System.getProperty("java.home"));
     }
 
-    /** What this program's class path has: folders of classes and jars. */
+    /** Returns the class directories and jars on the harness's class path. */
     static Stream<Path> classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .flatMap(Recipe::expanded);
@@ -170,7 +171,7 @@ public final class Recipe {
         }
     }
 
-    /** This program's class path as it is in an image made by {@link #ofThisProgram}. */
+    /** Returns the harness's class path inside an image specified by {@link #ofThisProgram}. */
     static String classPathInImage() {
         List<String> places = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
@@ -187,12 +188,12 @@ public final class Recipe {
     }
 
     private static String classesFolder(Path folder) {
-        // Tests run from target/classes of several modules; each needs a place of its own.
+        // Tests run with the target/classes directories of several modules, so each needs a distinct name.
         return "classes-" + Integer.toHexString(folder.toString().hashCode());
     }
 
-    /** Twelve digits that change with the content of these files and folders and of what is given with its place. */
-    static String digest(List<Path> paths, Map<String, byte[]> contents) {
+    /** Returns 12 hex digits of a SHA-256 hash over the given files, directories and named contents. */
+    static String digest(List<Path> paths, Map<String, byte[]> inlineFiles) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             for (Path path : paths) {
@@ -204,7 +205,7 @@ public final class Recipe {
                     }
                 }
             }
-            for (Map.Entry<String, byte[]> content : new TreeMap<>(contents).entrySet()) {
+            for (Map.Entry<String, byte[]> content : new TreeMap<>(inlineFiles).entrySet()) {
                 digest.update(content.getKey().getBytes(StandardCharsets.UTF_8));
                 digest.update(content.getValue());
             }
@@ -212,7 +213,7 @@ public final class Recipe {
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         } catch (IOException e) {
-            throw new EnvironmentException("cannot read what an image is made of: " + e.getMessage(), e);
+            throw new EnvironmentException("cannot read the input files of an image: " + e.getMessage(), e);
         }
     }
 }

@@ -20,8 +20,9 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of an image: programs of this machine with the shared libraries they need, folders, small texts. Written as the tar archive
- * of a build context; names are sorted and times zero, so that equal content gives an equal archive. Used by one thread.
+ * Collects the files of an image (local binaries with their shared libraries, directories and small text files) and
+ * writes them as a tar build context. Entries are sorted and timestamps are zero, so the archive is reproducible. Not
+ * thread-safe.
  */
 final class RootFilesystem {
     private static final Pattern LIBRARY = Pattern.compile("(?:=>\\s*)?(/\\S+)\\s+\\(0x[0-9a-f]+\\)");
@@ -41,19 +42,19 @@ final class RootFilesystem {
         folder("/tmp", SHARED_FOLDER);
     }
 
-    /** A program of this machine, at the place it has here, with all its shared libraries. */
+    /** Adds a local binary at the same path in the image, with its shared libraries. */
     RootFilesystem program(Path program) {
         return programAt(program, program.toString());
     }
 
-    /** The same at another place in the image. */
+    /** Adds a local binary at the given path in the image, with its shared libraries. */
     RootFilesystem programAt(Path program, String place) {
         entries.put(place, new Entry(program, null, PROGRAM));
         libraries(program, program);
         return this;
     }
 
-    /** Everything below a folder of this machine, at another place in the image, with the libraries of the programs in it. */
+    /** Adds a local directory tree at the given path in the image, with the shared libraries of the binaries in it. */
     RootFilesystem tree(Path from, String to) {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : (Iterable<Path>) files.filter(Files::isRegularFile)::iterator) {
@@ -80,7 +81,7 @@ final class RootFilesystem {
         return this;
     }
 
-    /** A program that is a text. */
+    /** Adds an executable script. */
     RootFilesystem script(String place, String content) {
         entries.put(place, new Entry(null, content.getBytes(StandardCharsets.UTF_8), PROGRAM));
         return this;
@@ -99,7 +100,7 @@ final class RootFilesystem {
         return this;
     }
 
-    /** Adds the shared libraries of a program but for those in this folder, which are added with it. */
+    /** Adds the shared libraries of a binary, except those under the given directory, which the caller adds. */
     private void libraries(Path program, Path folder) {
         try {
             // The exit code is ignored: ldd fails for a static program, which needs no libraries.
@@ -113,11 +114,13 @@ final class RootFilesystem {
             }
         } catch (IOException e) {
             throw new EnvironmentException(
-                    "cannot find the libraries of " + program + " (" + e.getMessage() + "); images need ldd", e);
+                    "cannot find the libraries of " + program + " (" + e.getMessage()
+                            + "); building an image requires ldd",
+                    e);
         }
     }
 
-    /** Runs this once the archive is written or has failed, to remove files that were made for it. */
+    /** Sets an action that deletes temporary files after the archive is written, even if writing fails. */
     RootFilesystem onceWritten(Runnable step) {
         afterwards = step;
         return this;

@@ -1,5 +1,5 @@
 /**
- * Images made of what this machine has installed, so that no registry is needed:
+ * Builds container images from locally installed programs, so that no registry is needed. See
  * {@link io.schism.harness.environment.docker.image.LocalImages}.
  */
 @NullMarked

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** A program that stays open inside a container. */
+/** A long-running program inside a container, started with {@code docker exec}. */
 public final class ExecSession extends ProgramSession {
     private final CommandStream commands = new CommandStream();
     private final ResultCallback.Adapter<Frame> connection;
@@ -19,8 +19,8 @@ public final class ExecSession extends ProgramSession {
     /**
      * Starts the program.
      *
-     * @param where the container, for messages
-     * @param onEnd run when it ends, for whatever reason; must not block
+     * @param where a description of the container, for messages
+     * @param onEnd called when the program exits for any reason; must not block
      */
     public ExecSession(DockerClient client, String container, String where, Runnable onEnd, String... program) {
         super(where, onEnd);
@@ -69,8 +69,8 @@ public final class ExecSession extends ProgramSession {
     }
 
     /**
-     * The program's standard input. Not a {@link java.io.PipedInputStream}, which breaks as soon as the thread that wrote last has ended. Safe for
-     * several writers and one reader.
+     * The program's stdin. Safe for multiple writers and a single reader. {@link java.io.PipedInputStream} is
+     * unsuitable, because it breaks when the thread that last wrote to it exits.
      */
     private static final class CommandStream extends InputStream {
         private static final byte[] END = new byte[0];

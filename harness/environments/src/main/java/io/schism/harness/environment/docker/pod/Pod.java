@@ -7,14 +7,15 @@ import io.schism.harness.environment.machine.ProgramSession;
 import io.schism.nemesis.target.Node;
 
 /**
- * The containers of one node: the side container, which owns address, port and rules, with a shell in it, and the node's own container.
+ * The sidecar of one node, together with the node's current container. The sidecar owns the address, the published port
+ * and the firewall rules.
  *
- * @param address its address on the run's network
- * @param clientPort port on 127.0.0.1 of the host under which its client port is published
- * @param client the engine
- * @param side identifier of the side container
- * @param shell the shell in the side container
- * @param container identifier of the node's container
+ * @param address the node's address on the run's network
+ * @param clientPort the port on the host's 127.0.0.1 at which the client port is published
+ * @param client the engine's client
+ * @param side the ID of the sidecar container
+ * @param shell a shell in the sidecar
+ * @param container the ID of the node's container, or an empty string if it has none
  */
 public record Pod(
         Node node,
@@ -25,13 +26,13 @@ public record Pod(
         MachineShell shell,
         String container)
         implements Machine {
-    /** The same pod with another container of the node, or with none for {@code ""}. */
+    /** Returns a copy with a different node container. An empty string means no container. */
     public Pod in(String other) {
         return new Pod(node, address, clientPort, client, side, shell, other);
     }
 
     @Override
     public ProgramSession open(String... program) {
-        return new ExecSession(client, side, "the side container of " + node, () -> {}, program);
+        return new ExecSession(client, side, "the sidecar of " + node, () -> {}, program);
     }
 }

@@ -1,5 +1,5 @@
 /**
- * A node's containers ({@link io.schism.harness.environment.docker.pod.Pod}), and programs that stay open in them
+ * A node's sidecar ({@link io.schism.harness.environment.docker.pod.Pod}) and the long-running programs in it
  * ({@link io.schism.harness.environment.docker.pod.ExecSession}).
  */
 @NullMarked
