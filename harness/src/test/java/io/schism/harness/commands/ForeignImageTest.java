@@ -124,7 +124,7 @@ class ForeignImageTest {
         return client.listContainersCmd().withShowAll(true).exec().stream()
                 .map(container -> container.getNames()[0])
                 .filter(name -> name.startsWith(
-                        "/schism-question-" + ProcessHandle.current().pid() + "-"))
+                        "/schism-query-" + ProcessHandle.current().pid() + "-"))
                 .toList();
     }
 
