@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>checkers</artifactId>
-  <description>Decides whether a recorded history is what the system promised. Usable alone.</description>
+  <description>Consistency checkers for recorded histories. Usable without the rest of Schism.</description>
 
   <dependencies>
     <dependency>
@@ -24,7 +24,7 @@
       <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
-      <!-- Searches for a version order that the history leaves open. -->
+      <!-- SAT solver that searches for a version order when the history does not determine one. -->
       <groupId>org.ow2.sat4j</groupId>
       <artifactId>org.ow2.sat4j.core</artifactId>
     </dependency>

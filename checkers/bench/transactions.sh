@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Prints what the isolation checkers need for the histories that suite_txn.sh makes, as a table: checking alone, warm, median.
+# Prints a table of the isolation checkers' median checking time, in a warm JVM, on the histories of suite_txn.sh.
 # usage: transactions.sh SUITE_DIR HISTORIES_DIR [REPEAT]
-#   SUITE_DIR      where suite_txn.sh and gentxn.py are (shared/bench)
-#   HISTORIES_DIR  where the histories are put, about 1.6 GB; those that exist are kept
+#   SUITE_DIR      the directory that contains suite_txn.sh and gentxn.py
+#   HISTORIES_DIR  where to generate the histories (about 1.6 GB); existing files are reused
 set -euo pipefail
 
 suite=${1:?usage: transactions.sh SUITE_DIR HISTORIES_DIR [REPEAT]}
@@ -21,9 +21,9 @@ done
 "$home/schism" --version >/dev/null
 (cd "$home" && mvn -q -B -o -Dquick -pl checkers test-compile)
 
-echo '| history | verdict | transactions | processor | wall clock | peak of the process |'
+echo '| history | verdict | transactions | CPU time | wall-clock time | peak RSS |'
 echo '| --- | --- | --- | --- | --- | --- |'
-# One process for each history: code that was compiled for another would not be its own.
+# Use a new JVM for each history, so that JIT profiles from one history do not affect the next.
 for size in 10k 100k 100k-info1-fail5 100k-g2 100k-stale 100k-s40 100k-s100 100k-s400 1m 1m-g2; do
   for mode in append rw; do
     # shellcheck disable=SC2086

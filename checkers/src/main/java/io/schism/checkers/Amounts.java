@@ -12,17 +12,17 @@ public final class Amounts {
 
     private Amounts() {}
 
-    /** With thousands separators: {@code 6,214}. */
+    /** Formats a number with thousands separators: {@code 6,214}. */
     public static String count(long number) {
         return String.format(Locale.ROOT, "%,d", number);
     }
 
-    /** With the noun, in the plural where needed: {@code 1 fault}, {@code 6,214 operations}. */
+    /** Formats a count and its noun, adding "s" for the plural: {@code 1 fault}, {@code 6,214 operations}. */
     public static String count(long number, String noun) {
         return count(number) + " " + noun + (number == 1 ? "" : "s");
     }
 
-    /** Three digits and a unit: {@code 340 µs}, {@code 1.20 ms}, {@code 2.31 s}, {@code 4 min 7 s}. */
+    /** Formats a duration with up to three significant digits: {@code 340 µs}, {@code 2.31 s}, {@code 4 min 7 s}. */
     public static String duration(long nanos) {
         if (nanos < MICRO) {
             return nanos + " ns";
@@ -40,17 +40,17 @@ public final class Amounts {
         return seconds / 60 + " min " + seconds % 60 + " s";
     }
 
-    /** A duration in milliseconds; a dash for null. */
+    /** Formats a duration given in milliseconds, or returns a dash for null. */
     public static String millis(@Nullable Double millis) {
         return millis == null ? "–" : duration(Math.round(millis * MILLI));
     }
 
-    /** A time since the start of the run: {@code 12.345 s}. */
+    /** Formats a time since the start of the run: {@code 12.345 s}. */
     public static String moment(long nanos) {
         return String.format(Locale.ROOT, "%.3f s", nanos / SECOND);
     }
 
-    /** A rate: {@code 205/s}, {@code 4.3/s}. */
+    /** Formats a rate: {@code 205/s}, {@code 4.3/s}. */
     public static String rate(double perSecond) {
         return (perSecond < 10 ? String.format(Locale.ROOT, "%.1f", perSecond) : count(Math.round(perSecond))) + "/s";
     }

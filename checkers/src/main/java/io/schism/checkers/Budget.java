@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * What a check may spend. A checker that runs out answers {@link Verdict#UNKNOWN}, never a guess. Immutable.
+ * Resource limits for one check. A checker that exhausts its budget returns {@link Verdict#UNKNOWN}. Immutable.
  *
- * @param time wall-clock time for the check, counted from the call of {@link Checker#check}
- * @param bytes heap the search may occupy, in bytes; an estimate that the checker keeps itself
- * @param threads threads the checker may use, the caller's own included
+ * @param time the wall-clock time limit, measured from the call to {@link Checker#check}
+ * @param bytes the heap limit in bytes, which the checker compares with its own estimate
+ * @param threads the maximum number of threads, including the calling thread
  * @param evidence how many violations of each kind to keep as evidence, for checkers that count the rest
  */
 public record Budget(Duration time, long bytes, int threads, int evidence) {
@@ -31,24 +31,24 @@ public record Budget(Duration time, long bytes, int threads, int evidence) {
         }
     }
 
-    /** 60 s, two thirds of the heap, one thread a processor. */
+    /** Returns the default budget: 60 s, two thirds of the maximum heap, and one thread per processor. */
     public static Budget ofDefaults() {
         Runtime runtime = Runtime.getRuntime();
         return new Budget(
                 Duration.ofSeconds(60), runtime.maxMemory() / 3 * 2, runtime.availableProcessors(), DEFAULT_EVIDENCE);
     }
 
-    /** The same with another time. */
+    /** Returns a copy with the given time limit. */
     public Budget withTime(Duration newTime) {
         return new Budget(newTime, bytes, threads, evidence);
     }
 
-    /** The same with another number of bytes. */
+    /** Returns a copy with the given heap limit, in bytes. */
     public Budget withBytes(long newBytes) {
         return new Budget(time, newBytes, threads, evidence);
     }
 
-    /** The same with another number of threads. */
+    /** Returns a copy with the given number of threads. */
     public Budget withThreads(int newThreads) {
         return new Budget(time, bytes, newThreads, evidence);
     }

@@ -2,7 +2,10 @@ package io.schism.checkers;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What is left of a {@link Budget} while a check runs. Its threads may share one. Whatever goes beyond the budget throws {@link SpentException}. */
+/**
+ * Tracks how much of a {@link Budget} a running check has used, and throws {@link SpentException} when a limit is
+ * exceeded. The threads of one check may share a meter.
+ */
 public final class BudgetMeter {
     private static final int WORK_BETWEEN_LOOKS = 1 << 16;
 
@@ -11,7 +14,7 @@ public final class BudgetMeter {
     private final long allowedBytes;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong steps;
-    /** Not atomic: between threads some work may go uncounted, which only delays a look at the clock. */
+    /** Deliberately not atomic: a lost update only delays the next deadline check. */
     private int work;
 
     private BudgetMeter(long deadline, String timeSpent, long allowedBytes, long allowedSteps) {
@@ -21,9 +24,10 @@ public final class BudgetMeter {
         this.steps = new AtomicLong(allowedSteps);
     }
 
-    /** Starts the clock. */
+    /** Creates a meter whose time limit starts now. */
     public static BudgetMeter start(Budget budget) {
-        String spent = "the time budget of " + budget.time().toMillis() + " ms is spent; give it a longer budget";
+        String spent =
+                "the check exceeded its time limit of " + budget.time().toMillis() + " ms; increase the time budget";
         long now = System.nanoTime();
         long nanos = budget.time().toSeconds() > Long.MAX_VALUE / 2_000_000_000L
                 ? Long.MAX_VALUE / 2
@@ -31,22 +35,29 @@ public final class BudgetMeter {
         return new BudgetMeter(now + nanos, spent, budget.bytes(), Long.MAX_VALUE);
     }
 
-    /** The same memory, and this share of the time that is left. */
+    /** Returns a new meter with the same memory limit and the given fraction of the remaining time. */
     public BudgetMeter share(double part) {
         long now = System.nanoTime();
         long left = Math.max(0, deadline - now);
         return new BudgetMeter(now + (long) (left * part), timeSpent, allowedBytes, Long.MAX_VALUE);
     }
 
-    /** The same time, and so many looks at the clock, which is the same number in every run. */
+    /**
+     * Returns a new meter with the same deadline that allows only this many calls to {@link #checkTime}. Unlike a time
+     * limit, a step limit is deterministic.
+     */
     public BudgetMeter withSteps(long allowedSteps) {
         return new BudgetMeter(deadline, timeSpent, allowedBytes, allowedSteps);
     }
 
-    /** Looks at the clock: ends the check when the time is over or its thread is to stop. */
+    /**
+     * Counts one step and checks the deadline.
+     *
+     * @throws SpentException if the step limit or the deadline is exceeded, or the thread is interrupted
+     */
     public void checkTime() {
         if (steps.decrementAndGet() < 0) {
-            throw new SpentException("the steps allowed are spent");
+            throw new SpentException("the check exceeded its step limit");
         }
         if (System.nanoTime() - deadline > 0) {
             throw new SpentException(timeSpent);
@@ -56,7 +67,7 @@ public final class BudgetMeter {
         }
     }
 
-    /** Counts small steps, for inner loops, and looks at the clock now and then. */
+    /** Records units of work and calls {@link #checkTime} periodically. Cheap enough for inner loops. */
     public void work(int amount) {
         work += amount;
         if (work >= WORK_BETWEEN_LOOKS) {
@@ -65,15 +76,19 @@ public final class BudgetMeter {
         }
     }
 
-    /** Takes memory into account (negative: gives it back) and ends the check when there is too much of it. */
+    /**
+     * Records an allocation in bytes, or a release if the amount is negative.
+     *
+     * @throws SpentException if the allocation exceeds the memory limit
+     */
     public void occupy(long more) {
         if (bytes.addAndGet(more) > allowedBytes && more > 0) {
-            throw new SpentException("the memory budget of " + allowedBytes
-                    + " bytes is spent; give it a larger heap or a shorter history");
+            throw new SpentException("the check exceeded its memory limit of " + Amounts.count(allowedBytes, "byte")
+                    + "; use a larger heap or a shorter history");
         }
     }
 
-    /** The budget ended; the message says which part of it. The verdict is unknown then. */
+    /** Thrown when a check exhausts its budget, which makes the verdict unknown. The message names the limit. */
     public static final class SpentException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

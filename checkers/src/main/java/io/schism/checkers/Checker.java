@@ -3,17 +3,19 @@ package io.schism.checkers;
 import io.schism.checkers.history.History;
 
 /**
- * Judges a history. A checker is a pure function of the history and its own specification: no clock but the budget's, no randomness, no
- * input or output. Implementations are immutable and safe for use by several threads.
+ * Checks a history against a consistency model or invariant.
+ *
+ * <p>A checker is a pure function of the history and its own specification: it does no I/O, uses no randomness, and
+ * reads the clock only to enforce its budget. Implementations are immutable and thread-safe.
  */
 public interface Checker {
-    /** Short, stable name, as written into {@code verdict.json}: {@code linearizable}, {@code set-full}, … */
+    /** Returns the stable name used in {@code verdict.json}, such as {@code linearizable} or {@code set-full}. */
     String name();
 
     /**
-     * Judges the history.
+     * Checks the history.
      *
-     * @return the result; {@link Verdict#UNKNOWN} when the budget ends first
+     * @return the result, which is {@link Verdict#UNKNOWN} if the budget is exhausted first
      */
     CheckResult check(History history, Budget budget);
 }

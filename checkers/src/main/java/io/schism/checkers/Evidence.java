@@ -13,15 +13,15 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why a history is invalid, small enough to be read by a person. Immutable.
+ * A counterexample: one violation, reduced to a size that a person can read. Immutable.
  *
- * @param title the anomaly in the field's name for it: {@code nonlinearizable}, {@code G-single}, {@code lost-update}, …
- * @param contradiction one sentence
- * @param explanation the whole argument in plain text, several lines where needed
- * @param operations the smallest history that still shows it, in recorded order
- * @param details further facts of the checker (key, last state that could be explained, …), values as JSON has them: null, Boolean, Number,
- *     String, List, Map
- * @param drawing a stand-alone SVG image, or null where the operations are best drawn as a timeline
+ * @param title the id of the anomaly, such as {@code nonlinearizable}, {@code G-single} or {@code lost-update}
+ * @param contradiction a one-sentence description of the violation
+ * @param explanation the full explanation in plain text, which may span several lines
+ * @param operations a minimal sub-history that shows the violation, in recorded order
+ * @param details checker-specific facts, such as the key or the last legal state, as JSON values (null, Boolean,
+ *     Number, String, List, Map)
+ * @param drawing a standalone SVG image, or null to draw the operations as a timeline
  */
 public record Evidence(
         String title,
@@ -39,8 +39,9 @@ public record Evidence(
     }
 
     /**
-     * When the contradiction was complete, in nanoseconds of the history's clock: the end of the operation that the checker names as {@code failing}, or
-     * else of the last one. Empty where operations have no times.
+     * Returns the time at which the violation completed, in nanoseconds on the history's clock. This is the time of the
+     * operation whose index is in the {@code failing} detail, or otherwise of the last client operation. Empty if the
+     * operations have no timestamps.
      */
     public OptionalLong completedAt() {
         Object failing = details.get("failing");

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Violations as a checker meets them: all are counted by title, the first few of each title are kept as evidence. For one thread, and one
- * check.
+ * Collects the violations of one check and builds its result. Counts every violation by anomaly, and keeps the first
+ * few of each anomaly as evidence. Not thread-safe.
  */
 public final class Findings {
     private final String checker;
@@ -28,28 +28,28 @@ public final class Findings {
     private @Nullable Object key;
 
     /**
-     * No violation yet.
+     * Creates an empty collector that keeps the default amount of evidence.
      *
-     * @param checker name of the checker that looks for them
+     * @param checker the name of the checker
      */
     public Findings(String checker) {
         this.checker = checker;
         this.shownPerTitle = Budget.DEFAULT_EVIDENCE;
     }
 
-    /** Creates an empty collection that keeps as much evidence as the budget allows. */
+    /** Creates an empty collector that keeps as much evidence as the budget allows. */
     public Findings(String checker, Budget budget) {
         this.checker = checker;
         this.shownPerTitle = budget.evidence();
     }
 
     /**
-     * Takes a violation.
+     * Records a violation.
      *
-     * @param title the anomaly's name, as {@link Evidence#title}
-     * @param contradiction one sentence
-     * @param operations the smallest history that shows it, in any order
-     * @param details further facts, in a stable order
+     * @param title the id of the anomaly, as in {@link Evidence#title}
+     * @param contradiction a one-sentence description that starts with the name of the anomaly
+     * @param operations a minimal sub-history that shows the violation, in any order
+     * @param details additional facts, in a stable order
      */
     public void add(
             String title, String contradiction, List<Operation> operations, Map<String, @Nullable Object> details) {
@@ -67,19 +67,19 @@ public final class Findings {
         }
     }
 
-    /** Counts a violation that shows nothing new. */
+    /** Counts another occurrence of an anomaly without keeping evidence for it. */
     public void again(String title) {
         counts.merge(title, 1L, Long::sum);
     }
 
-    /** How many there are of a title. */
+    /** Returns the number of violations recorded for an anomaly. */
     public long count(String title) {
         return counts.getOrDefault(title, 0L);
     }
 
     /**
-     * Notes an operation that is not of the shape the checker expects and is left aside, so that the verdict can at best be unknown. The
-     * violations that are found in the rest are proofs all the same. The reason names the first one.
+     * Records a malformed operation that the checker skips. The verdict can no longer be valid, but violations among
+     * the other operations still make it invalid. Only the first such operation is reported.
      */
     public void unfit(Operation operation, String complaint) {
         if (unfit == null) {
@@ -87,14 +87,20 @@ public final class Findings {
         }
     }
 
-    /** Notes an operation without which nothing that is found is a proof, so that the verdict is unknown. The reason names the first one. */
+    /**
+     * Records an operation that makes every conclusion unsound, so that the verdict is unknown even if there are
+     * violations. Only the first such operation is reported.
+     */
     public void undecidable(Operation operation, String complaint) {
         if (undecidable == null) {
             undecidable = named(operation) + complaint;
         }
     }
 
-    /** Takes note of an operation for a checker that judges one thing as a whole: with operations on a second key nothing that is found is a proof. */
+    /**
+     * Makes the verdict unknown if this operation has a different key than earlier ones. Checkers that model a single
+     * object call this for every operation.
+     */
     public void oneKey(Operation operation) {
         if (!operation.ofClient() || operation.key() == null || operation.key().equals(key)) {
             return;
@@ -104,16 +110,16 @@ public final class Findings {
         } else {
             undecidable(
                     operation,
-                    "it is on key " + operation.key() + " and others are on key " + key
-                            + ", but this checker judges one key; give it a file for each");
+                    "the history has more than one key (" + key + " and " + operation.key()
+                            + "), but this checker supports only one; check each key in its own file");
         }
     }
 
     /**
-     * Takes note of an invocation that is none of those which the checker knows. What it changed is not known, so that no violation is a proof,
-     * unless it failed.
+     * Records the operation at the given index if it invokes a function that the checker does not support and did not
+     * fail. Its effect is unknown, so any violation is then reported as unknown instead of invalid.
      *
-     * @param known the names of the operations that the checker knows
+     * @param known the functions ({@code f}) that the checker supports
      */
     public void foreign(History history, int position, Set<String> known) {
         Operation operation = history.get(position);
@@ -124,7 +130,7 @@ public final class Findings {
                 && operation.type() == Operation.Type.INVOKE
                 && !failed
                 && !known.contains(operation.f())) {
-            foreign = named(operation) + "what it changes is not known to this checker, which reads "
+            foreign = named(operation) + "its effect is unknown, because this checker supports only "
                     + known.stream().sorted().collect(Collectors.joining(", "));
         }
     }
@@ -134,12 +140,18 @@ public final class Findings {
     }
 
     /**
-     * The verdict: unknown when nothing found is a proof; else invalid with the first contradiction as the reason when there is a violation;
-     * else unknown when an operation did not fit, or nothing was observed; valid otherwise.
+     * Builds the result. The first rule that applies decides the verdict:
      *
-     * @param details figures; {@code anomalies}, the counts by title, are added
-     * @param nothing why nothing could be judged, or null when something was
-     * @param kept what was kept, as one sentence
+     * <ol>
+     *   <li>Unknown if an undecidable or unsupported operation makes the violations unsound.
+     *   <li>Invalid if there is a violation. The reason describes the first one.
+     *   <li>Unknown if an operation was malformed or there was nothing to check.
+     *   <li>Valid otherwise.
+     * </ol>
+     *
+     * @param details the checker's metrics; an invalid result also gets {@code anomalies}, the count of each anomaly
+     * @param nothing why there was nothing to check, or null if something was checked
+     * @param kept the reason to report if the verdict is valid
      */
     public CheckResult result(Map<String, @Nullable Object> details, @Nullable String nothing, String kept) {
         if (undecidable != null) {
@@ -169,6 +181,6 @@ public final class Findings {
         if (others == 0) {
             return first;
         }
-        return first + " (and " + others + (others == 1 ? " more violation)" : " more violations)");
+        return first + " (and " + Amounts.count(others, "more violation") + ")";
     }
 }

@@ -3,23 +3,23 @@ package io.schism.checkers;
 import java.util.Locale;
 
 /**
- * What a checker says of a history. {@link #INVALID} is the worst, {@link #VALID} the best: an unknown never hides a violation and
- * never becomes a pass.
+ * The conclusion of a check, ordered from best ({@link #VALID}) to worst ({@link #INVALID}). Combining verdicts keeps
+ * the worst, so unknown never hides a violation and never counts as a pass.
  */
 public enum Verdict {
-    /** Every promise that was checked was kept. */
+    /** The history satisfies every guarantee that was checked. */
     VALID,
-    /** The checker could not decide; the reason says why. */
+    /** The checker could not decide. The result's reason explains why. */
     UNKNOWN,
-    /** A promise was broken, and the evidence shows how. */
+    /** The history violates a guarantee. The result's evidence shows how. */
     INVALID;
 
-    /** The worse of the two. */
+    /** Returns the worse of this verdict and the other. */
     public Verdict and(Verdict other) {
         return compareTo(other) >= 0 ? this : other;
     }
 
-    /** The word used in files and on the command line: {@code valid}, {@code unknown} or {@code invalid}. */
+    /** Returns the id used in files and on the command line: {@code valid}, {@code unknown} or {@code invalid}. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -1,6 +1,6 @@
 /**
- * What every checker shares: {@link io.schism.checkers.Checker} judges a history within a {@link io.schism.checkers.Budget}
- * and answers with a {@link io.schism.checkers.CheckResult}, which carries a {@link io.schism.checkers.Verdict}.
+ * The checker API. A {@link io.schism.checkers.Checker} checks a history within a {@link io.schism.checkers.Budget} and
+ * returns a {@link io.schism.checkers.CheckResult} with a {@link io.schism.checkers.Verdict}.
  */
 @NullMarked
 package io.schism.checkers;

@@ -39,12 +39,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every row of {@code docs/checker-limits.md} is run, so that the page says what the checkers do. */
+/** Runs every example in {@code docs/checker-limits.md}, to keep that page in sync with the checkers. */
 class CheckerLimitsTest {
     private static final Path PAGE = Path.of("../docs/checker-limits.md");
     private static final Map<String, Checker> CHECKERS = checkers();
 
-    /** A row: which checker, the history, and the verdict. */
+    /** A table row: the checker, the history and the expected verdict. */
     record Row(String checker, String history, String verdict) {}
 
     static Stream<Row> rows() throws IOException {
@@ -69,7 +69,10 @@ class CheckerLimitsTest {
         return cell.strip().replace("`", "").replace("\\|", "|");
     }
 
-    /** {@code 0 read -> 5} stands for an invocation and its completion; {@code -> ?} for an unknown outcome, {@code -> no} for a failure. */
+    /**
+     * Expands the page's shorthand. {@code 0 read -> 5} becomes an invocation and an {@code ok} completion; {@code ->
+     * ?} completes with {@code info}, and {@code -> no} with {@code fail}.
+     */
     static String lines(String history) {
         StringBuilder lines = new StringBuilder();
         for (String call : history.split(";")) {

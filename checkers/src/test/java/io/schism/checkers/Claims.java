@@ -14,35 +14,31 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sentences that checkers can say, each with a simple look at the whole history that tells whether it is true. A sentence that is not
- * here fails its test: to add one, write its pattern and its truth. {@code CALL} in a pattern stands for a call as it is named in sentences, {@code
- * write 3 by process 4 (operation 7)}; it is looked up in the history, and it is a group.
+ * Verifies that a checker's messages are true. Each message pattern is paired with a simple, independent predicate on
+ * the whole history. A message that matches no pattern fails the test, so every new message needs a pattern and a
+ * predicate.
  */
 public final class Claims {
-    private static final String CALL = "(\\S+(?: [^;:]*?)?(?: on key \\S+)? by process \\d+ \\(operation \\d+\\))";
-    private static final Pattern NAMED =
-            Pattern.compile("(\\S+)(?: (.*?))?(?: on key (\\S+))? by process (\\d+) \\(operation (\\d+)\\)");
-
-    /** Whether a sentence is true. */
+    /** Decides whether a message is true. */
     @FunctionalInterface
     public interface Truth {
         /**
-         * Looks at the whole history.
+         * Returns whether the message is true of the whole history.
          *
-         * @param said the sentence, its groups as the pattern has them
+         * @param said the matched message, with the pattern's capture groups
          */
         boolean holds(Facts history, Matcher said);
     }
 
     private final Map<Pattern, Truth> truths = new LinkedHashMap<>();
 
-    /** Adds a sentence. */
+    /** Registers a message pattern and its predicate. */
     public Claims add(String pattern, Truth truth) {
-        truths.put(Pattern.compile(pattern.replace("CALL", CALL)), truth);
+        truths.put(Pattern.compile(pattern), truth);
         return this;
     }
 
-    /** Demands that the sentence is known, and true. */
+    /** Asserts that the message matches a registered pattern and is true of the history. */
     public void demand(History history, String sentence) {
         for (Map.Entry<Pattern, Truth> claim : truths.entrySet()) {
             Matcher said = claim.getKey().matcher(sentence);
@@ -53,15 +49,15 @@ public final class Claims {
                 return;
             }
         }
-        fail("nothing says whether this is true: " + sentence);
+        fail("no registered pattern matches this message: " + sentence);
     }
 
-    /** What evidence shows must have happened as it is shown. */
+    /** Asserts that every operation in the evidence occurs unmodified in the history. */
     public static void demandRecorded(History history, Evidence evidence) {
         assertThat(history.operations()).as("%s", evidence).containsAll(evidence.operations());
     }
 
-    /** A call of a client. */
+    /** A client's invocation and its completion, which is null if there was none. */
     public record Call(Operation begun, @Nullable Operation ended) {
         public boolean ok() {
             return ended != null && ended.type() == Operation.Type.OK;
@@ -71,7 +67,7 @@ public final class Claims {
             return ended != null && ended.type() == Operation.Type.FAIL;
         }
 
-        /** Index of its last operation; after all others when it never ended for certain. */
+        /** Returns the index of the completion, or {@code Long.MAX_VALUE} if the call is indeterminate. */
         public long end() {
             return ok() || failed() ? ended().index() : Long.MAX_VALUE;
         }
@@ -80,7 +76,7 @@ public final class Claims {
             return begun.index();
         }
 
-        /** The answer, null where there is none. */
+        /** Returns the value of the {@code ok} completion, or null if there is none. */
         public @Nullable Object answer() {
             return ok() ? ended().value() : null;
         }
@@ -95,11 +91,11 @@ public final class Claims {
         }
     }
 
-    /** The whole history, as calls. */
+    /** A history, as a list of calls. */
     public static final class Facts {
         private final List<Call> calls = new ArrayList<>();
 
-        Facts(History history) {
+        public Facts(History history) {
             for (int position = 0; position < history.size(); position++) {
                 Operation begun = history.get(position);
                 if (begun.type() == Operation.Type.INVOKE && begun.ofClient()) {
@@ -113,37 +109,16 @@ public final class Claims {
             return calls;
         }
 
-        /** Those of one kind that did not fail. */
+        /** Returns the calls of a function that did not fail. */
         public List<Call> effective(String f) {
             return calls.stream()
                     .filter(call -> call.begun().f().equals(f) && !call.failed())
                     .toList();
         }
 
-        /** The acknowledged ones of one kind. */
+        /** Returns the calls of a function that completed with {@code ok}. */
         public List<Call> ok(String f) {
             return effective(f).stream().filter(Call::ok).toList();
-        }
-
-        /** The call that a sentence names; all that is said of it must be so. */
-        public Call named(String text) {
-            Matcher said = NAMED.matcher(text);
-            assertThat(said.matches()).as(text).isTrue();
-            Call call = calls.stream()
-                    .filter(each -> each.ended().index() == Long.parseLong(said.group(5)))
-                    .findFirst()
-                    .orElseThrow(() -> new AssertionError("no call ended as operation " + said.group(5)));
-            assertThat(call.begun().process()).as(text).isEqualTo(Integer.parseInt(said.group(4)));
-            assertThat(call.begun().f()).as(text).isEqualTo(said.group(1));
-            if (said.group(2) != null) {
-                Object last = call.ended().value() == null
-                        ? call.begun().value()
-                        : call.ended().value();
-                assertThat(said.group(2))
-                        .as(text)
-                        .isIn(String.valueOf(last), call.begun().value() + " → " + last);
-            }
-            return call;
         }
     }
 }

@@ -9,8 +9,9 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Histories as tests write them: one operation a line, {@code process type f value}, the value as JSON and null where it is missing; a key
- * stands in brackets before it: {@code 0 ok read [x] 5}; {@code @12} at the end is a time in milliseconds.
+ * Parses the compact history notation of the tests. Each line is one operation: {@code process type f value}. The value
+ * is JSON and defaults to null. An optional key precedes it in brackets ({@code 0 ok read [x] 5}), and an optional
+ * suffix such as {@code @12} gives the time in milliseconds.
  */
 public final class Lines {
     private Lines() {}

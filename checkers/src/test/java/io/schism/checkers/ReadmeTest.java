@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README shows, compiled and run as a reader would. */
+/** Compiles and runs the example in this module's README. */
 class ReadmeTest {
     private static final Pattern PROMISE = Pattern.compile("This prints `([^`]+)`");
 
@@ -33,7 +33,7 @@ class ReadmeTest {
     private static String block(String readme, String language) {
         Matcher matcher = Pattern.compile("```" + language + "\\n(.*?)```", Pattern.DOTALL)
                 .matcher(readme);
-        assertThat(matcher.find()).as("a block of " + language).isTrue();
+        assertThat(matcher.find()).as(language + " code block").isTrue();
         return matcher.group(1);
     }
 

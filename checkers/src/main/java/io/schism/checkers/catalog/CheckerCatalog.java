@@ -40,11 +40,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Every checker by name. The name of a {@linkplain Models model} stands for linearizability to that model. A checker takes the options that
- * concern it and ignores the others.
+ * Creates checkers by name. The name of a {@linkplain Models model} selects the linearizability checker for that model.
+ * Each checker ignores the options that do not apply to it.
  */
 public final class CheckerCatalog {
-    /** How long a key may outlive its lease. */
+    /** The grace period for which a key may outlive its lease. */
     private static final Duration LEASE_SLACK = Duration.ofSeconds(2);
 
     private static final SortedMap<String, Entry> CHECKERS = checkers();
@@ -52,9 +52,9 @@ public final class CheckerCatalog {
     private CheckerCatalog() {}
 
     /**
-     * How a checker is made.
+     * A checker factory.
      *
-     * @param options those that it uses
+     * @param options the options that the checker uses
      */
     private record Entry(Set<Name> options, Function<CheckerOptions, Checker> maker) {
         private Entry(Function<CheckerOptions, Checker> maker) {
@@ -131,24 +131,24 @@ public final class CheckerCatalog {
                 : new SequentialConsistency(Models.named(model), options.initial(), options.nullRead());
     }
 
-    /** Every name. */
+    /** Returns the names of all checkers. */
     public static SortedSet<String> names() {
         return new TreeSet<>(CHECKERS.keySet());
     }
 
     /**
-     * The checker of this name.
+     * Creates the checker with the given name.
      *
-     * @throws IllegalArgumentException when there is none, or the options do not fit it
+     * @throws IllegalArgumentException if the name is unknown or an option is invalid for this checker
      */
     public static Checker named(String name, CheckerOptions options) {
         return entry(name).maker().apply(options);
     }
 
     /**
-     * The options that the checker of this name uses.
+     * Returns the options that the named checker uses.
      *
-     * @throws IllegalArgumentException when there is none
+     * @throws IllegalArgumentException if the name is unknown
      */
     public static Set<Name> optionsOf(String name) {
         return entry(name).options();
@@ -158,7 +158,7 @@ public final class CheckerCatalog {
         Entry entry = CHECKERS.get(name);
         if (entry == null) {
             throw new IllegalArgumentException(
-                    "no checker is called '" + name + "'; there are " + String.join(", ", names()));
+                    "unknown checker '" + name + "'; use one of: " + String.join(", ", names()));
         }
         return entry;
     }
@@ -176,7 +176,7 @@ public final class CheckerCatalog {
             return List.copyOf(elements);
         }
         throw new IllegalArgumentException(
-                "initial value (" + options.initial() + ") must be a list of elements without null, such as [1, 2]");
+                "initial value (" + options.initial() + ") must be a list of non-null elements, such as [1, 2]");
     }
 
     private static long initialInteger(CheckerOptions options) {

@@ -10,18 +10,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a checker can be told. Immutable.
+ * Options for the checkers in {@link CheckerCatalog}. Immutable.
  *
- * @param initial the initial value, as JSON has it; null for the checker's own
- * @param nullRead what an {@code ok} read of null means to a model
- * @param consistency models that must hold, in Elle's words; empty for strict serializability, {@code none} alone when only the
- *     anomalies decide
- * @param anomalies anomalies to look for besides those, in Elle's words
- * @param linearizableKeys whether each key may be taken as linearizable to infer its version order
- * @param sequentialKeys whether each key may be taken as sequentially consistent to infer its version order
- * @param wfrKeys whether within one transaction writes may be taken to follow reads to infer a version order
+ * @param initial the initial value as a JSON value, or null for the checker's default
+ * @param nullRead how a model interprets an {@code ok} read of null
+ * @param consistency the consistency models to check, by Elle's names; empty means strict serializability, and
+ *     {@code none} checks only {@code anomalies}
+ * @param anomalies additional anomalies to look for, by Elle's names
+ * @param linearizableKeys whether to infer version orders by assuming that each key is linearizable
+ * @param sequentialKeys whether to infer version orders by assuming that each key is sequentially consistent
+ * @param wfrKeys whether to infer version orders by assuming that writes follow reads within a transaction
  * @param negativeBalances whether accounts may be overdrawn
- * @param ownRun whether a run of Schism recorded the history: then the store was empty at first, and clients do what the workload's own do
+ * @param ownRun whether Schism recorded the history, which implies an initially empty store and the built-in workload's
+ *     clients
  */
 public record CheckerOptions(
         @Nullable Object initial,
@@ -33,7 +34,7 @@ public record CheckerOptions(
         boolean wfrKeys,
         boolean negativeBalances,
         boolean ownRun) {
-    /** In place of consistency models: the anomalies alone decide. */
+    /** The {@code consistency} value that checks no model, only the listed anomalies. */
     private static final String NONE = "none";
 
     public CheckerOptions {
@@ -42,7 +43,7 @@ public record CheckerOptions(
         anomalies = List.copyOf(anomalies);
     }
 
-    /** Without negative balances, for a history that anybody recorded. */
+    /** Creates options for an externally recorded history, with negative balances disallowed. */
     public CheckerOptions(
             @Nullable Object initial,
             NullRead nullRead,
@@ -54,7 +55,7 @@ public record CheckerOptions(
         this(initial, nullRead, consistency, anomalies, linearizableKeys, sequentialKeys, wfrKeys, false, false);
     }
 
-    /** The options by name, each with its flag on the command line. */
+    /** Identifies an option and its command-line flag. */
     public enum Name {
         INITIAL("--initial"),
         NULL_READ("--null-read"),
@@ -65,17 +66,17 @@ public record CheckerOptions(
         WFR_KEYS("--wfr-keys"),
         NEGATIVE_BALANCES("--negative-balances");
 
-        /** What a sequential specification takes. */
+        /** The options of the linearizability models. */
         public static final Set<Name> OF_MODELS = Collections.unmodifiableSet(EnumSet.of(INITIAL, NULL_READ));
 
-        /** What the isolation checker of lists takes. */
+        /** The options of the list-append checker. */
         public static final Set<Name> OF_LISTS = Collections.unmodifiableSet(EnumSet.range(CONSISTENCY, WFR_KEYS));
 
-        /** What the isolation checker of registers takes. */
+        /** The options of the rw-register checker. */
         public static final Set<Name> OF_REGISTERS =
                 Collections.unmodifiableSet(EnumSet.of(INITIAL, OF_LISTS.toArray(new Name[0])));
 
-        /** What the checker of a bank takes. */
+        /** The options of the bank checker. */
         public static final Set<Name> OF_BANK = Collections.unmodifiableSet(EnumSet.of(INITIAL, NEGATIVE_BALANCES));
 
         private final String flag;
@@ -84,18 +85,21 @@ public record CheckerOptions(
             this.flag = flag;
         }
 
-        /** As on the command line: {@code --initial}. */
+        /** Returns the command-line flag, such as {@code --initial}. */
         public String flag() {
             return flag;
         }
     }
 
-    /** The checker's own initial value, a read of null is literal, strict serializability, no inference that needs a promise. */
+    /**
+     * Returns the defaults: the checker's own initial value, null reads taken literally, strict serializability, and no
+     * assumptions about version orders.
+     */
     public static CheckerOptions ofDefaults() {
         return new CheckerOptions(null, NullRead.UNSET, List.of(), List.of(), false, false, false);
     }
 
-    /** The options that differ from their defaults. */
+    /** Returns the options that differ from their defaults. */
     public Set<Name> given() {
         Set<Name> given = EnumSet.noneOf(Name.class);
         add(given, Name.INITIAL, initial != null);
@@ -116,9 +120,9 @@ public record CheckerOptions(
     }
 
     /**
-     * The options of an isolation checker.
+     * Converts these options for an isolation checker.
      *
-     * @throws IllegalArgumentException for a model or an anomaly that is not known
+     * @throws IllegalArgumentException if a consistency model or anomaly is unknown
      */
     public IsolationOptions.Builder isolation() {
         IsolationOptions.Builder builder = IsolationOptions.builder()
@@ -136,22 +140,22 @@ public record CheckerOptions(
         return builder;
     }
 
-    /** The same with another initial value, as JSON has it. */
+    /** Returns a copy with the given JSON value as the initial value. */
     public CheckerOptions withInitial(@Nullable Object value) {
         return with(value, consistency, negativeBalances, ownRun);
     }
 
-    /** The same with other models that must hold. */
+    /** Returns a copy that checks the given consistency models. */
     public CheckerOptions withConsistency(List<String> models) {
         return with(initial, models, negativeBalances, ownRun);
     }
 
-    /** The same for a bank whose accounts may be overdrawn, or may not. */
+    /** Returns a copy that allows or forbids overdrawn accounts. */
     public CheckerOptions withNegativeBalances(boolean allowed) {
         return with(initial, consistency, allowed, ownRun);
     }
 
-    /** The same for a history that a run of Schism recorded, or somebody else. */
+    /** Returns a copy that states whether Schism recorded the history. */
     public CheckerOptions withOwnRun(boolean own) {
         return with(initial, consistency, negativeBalances, own);
     }

@@ -9,26 +9,27 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks ahead where values only grow: by appends, until a write begins anew. Without this each order of the appends between two reads is a
- * configuration.
+ * Prunes the search for registers whose value grows by appends until a write replaces it. Without pruning, every order
+ * of the appends between two reads is a separate configuration.
  *
  * <ol>
- *   <li>The value must become what the next reads find: it is the beginning of that, or a write can still take effect before the read returns
- *       whose value is. An order of appends of which neither is true leads nowhere, and need not wait for the read to be found out.
- *   <li>When no read that can still see the value leads on from it, only a write can help, and it does not matter what the value is. All
- *       such values are one state, {@link #LOST}, which appends leave as it is.
+ *   <li>Each upcoming read must remain possible: either the current value is a prefix of the value it returns, or a
+ *       write of such a prefix can still take effect before it returns. A configuration that meets neither condition is
+ *       dropped immediately.
+ *   <li>If the current value is not a prefix of any read that could still observe it, it must be overwritten and no
+ *       longer matters. All such values collapse into the single state {@link #LOST}, which appends do not change.
  * </ol>
  */
 final class AppendLookahead {
-    /** Stands for any value that nobody will read. */
+    /** Represents any value that no read will observe. */
     static final Object LOST = new Object() {
         @Override
         public String toString() {
-            return "a value nobody reads";
+            return "an unobserved value";
         }
     };
 
-    /** More reads than these are not looked at; the first nearly always tells. */
+    /** The number of upcoming reads to examine. The first one is almost always decisive. */
     private static final int READS_AHEAD = 4;
 
     private final Calls calls;
@@ -44,10 +45,10 @@ final class AppendLookahead {
         this.reads = reads;
         this.writes = writes;
         this.invokedReads = reads.clone();
-        Arrays.sort(invokedReads); // Calls are numbered in the order of their invocations.
+        Arrays.sort(invokedReads); // Calls are numbered in invocation order.
     }
 
-    /** The look ahead, or null where the value can change otherwise. */
+    /** Returns a lookahead, or null unless the calls are reads, writes and at least one append. */
     static @Nullable AppendLookahead of(Calls calls) {
         boolean appends = false;
         for (Action action : calls.actions()) {
@@ -71,7 +72,7 @@ final class AppendLookahead {
         return new AppendLookahead(calls, reads, writes);
     }
 
-    /** Time has come to the return at this position. */
+    /** Advances to the completion at the given history index. */
     void advance(int position) {
         while (nextRead < reads.length && calls.returned(reads[nextRead]) < position) {
             nextRead++;
@@ -84,18 +85,18 @@ final class AppendLookahead {
         }
     }
 
-    /** The i-th read to return from now on; -1 when there is none or it is too far away. */
+    /** Returns the i-th upcoming read in completion order, or -1 if there is none within the lookahead window. */
     int read(int i) {
         return i < READS_AHEAD && nextRead + i < reads.length ? reads[nextRead + i] : -1;
     }
 
-    /** The last return that was looked at so far, from now on. */
+    /** Returns the history index of the last completion in the lookahead window. */
     int horizon() {
         int last = Math.min(nextRead + READS_AHEAD, reads.length) - 1;
         return last < nextRead ? Calls.NEVER - 1 : calls.returned(reads[last]);
     }
 
-    /** Whether a write yet to be invoked can be what the read builds on. */
+    /** Returns whether a write that has not been invoked yet can supply a prefix of the read's value. */
     boolean begunByLaterWrite(int read) {
         for (int i = nextWrite; i < writes.length && calls.invoked(writes[i]) < calls.returned(read); i++) {
             if (begins(calls.actionOf(writes[i]), read)) {
@@ -105,17 +106,17 @@ final class AppendLookahead {
         return false;
     }
 
-    /** Whether what the read found begins with what the write wrote. */
+    /** Returns whether the written value is a prefix of the read's value. */
     boolean begins(Action write, int read) {
         return leadsTo(Optional.ofNullable(((RegisterAction.Write) write).value()), read);
     }
 
-    /** The i-th read to be invoked from now on; -1 when there is none. */
+    /** Returns the i-th upcoming read in invocation order, or -1 if there is none. */
     int laterRead(int i) {
         return nextInvoked + i < invokedReads.length ? invokedReads[nextInvoked + i] : -1;
     }
 
-    /** Whether the value can become what the read found, by appends alone. */
+    /** Returns whether appends alone can turn the state into the read's value. */
     boolean leadsTo(Object state, int read) {
         if (state.equals(LOST)) {
             return false;

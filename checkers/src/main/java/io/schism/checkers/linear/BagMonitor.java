@@ -8,17 +8,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues without order into which no element is put twice, in time O(n log n): an element taken must have been put in before and must
- * not be taken twice; an answer "empty" must have had an instant at which no element was there for certain (Abdulla et al., PLDI 2025, on
- * multisets).
+ * Checks an unordered queue with unique elements in O(n log n) time. Each dequeued element must have been enqueued
+ * earlier and dequeued only once. Each empty dequeue needs an instant at which no element was definitely present
+ * (Abdulla et al., PLDI 2025, on multisets).
  *
- * <p><b>Unknown outcomes.</b> An enqueue of unknown outcome whose element nobody took is left out ({@link UnseenCalls}). A dequeue of unknown
- * outcome only takes away, so without answers "empty" it may be left out: more elements forbid nothing. With them the search decides.
+ * <p><b>Indeterminate calls.</b> An indeterminate enqueue whose element was never dequeued is dropped
+ * ({@link UnseenCalls}). An indeterminate dequeue only removes elements, and extra elements can invalidate only an
+ * empty dequeue. It is therefore ignored if there are no empty dequeues; otherwise the general search decides.
  */
 final class BagMonitor {
     private BagMonitor() {}
 
-    /** The answer, or null where only the search can tell. */
+    /** Returns the result, or null if this algorithm does not apply and the general search must decide. */
     static @Nullable SearchResult check(Calls all, Object initial) {
         for (Action action : all.actions()) {
             if (!(action instanceof BagAction)) {

@@ -23,11 +23,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of one key that matter, numbered in the order of their invocations. Left out are calls that failed (they took no effect),
- * that say nothing, and reads whose answer never came. Immutable.
+ * The relevant calls on one key, numbered in invocation order. A call is an invocation paired with its completion.
+ * Failed calls, indeterminate reads and calls that the model ignores are excluded. Immutable.
  */
 final class Calls {
-    /** When a call of unknown outcome returned: after everything else. */
+    /** The completion index of an indeterminate call, which is later than every other index. */
     static final int NEVER = Integer.MAX_VALUE;
 
     private final List<Action> actions;
@@ -36,10 +36,12 @@ final class Calls {
     private final int[] returned;
 
     /**
+     * Creates calls from parallel arrays.
+     *
      * @param actions the distinct actions
-     * @param action for each call, the place of its action in {@code actions}
-     * @param invoked for each call, the position of its invocation in the history
-     * @param returned for each call, the position of its {@code ok}; {@link #NEVER} when its outcome is unknown
+     * @param action for each call, the index of its action in {@code actions}
+     * @param invoked for each call, the history index of its invocation
+     * @param returned for each call, the history index of its {@code ok}, or {@link #NEVER} if it is indeterminate
      */
     Calls(List<Action> actions, int[] action, int[] invoked, int[] returned) {
         this.actions = actions;
@@ -49,11 +51,11 @@ final class Calls {
     }
 
     /**
-     * The calls at these positions.
+     * Reads calls from a history.
      *
-     * @param positions positions of invocations in the history, ascending
-     * @param count how many of the positions are used
-     * @throws NotInModelException when the model does not know a call
+     * @param positions the history indexes of the invocations, ascending
+     * @param count the number of valid entries in {@code positions}
+     * @throws NotInModelException if the model does not support one of the calls
      */
     static Calls of(History history, int[] positions, int count, Model model, NullRead nullRead) {
         Map<Action, Integer> known = new HashMap<>();
@@ -100,52 +102,54 @@ final class Calls {
         }
     }
 
-    /** How many there are. */
+    /** Returns the number of calls. */
     int size() {
         return action.length;
     }
 
-    /** The distinct actions. */
+    /** Returns the distinct actions. */
     List<Action> actions() {
         return actions;
     }
 
-    /** The place of the call's action among the distinct ones. */
+    /** Returns the index of the call's action in {@link #actions()}. */
     int action(int call) {
         return action[call];
     }
 
-    /** The position of the call's invocation in the history. */
+    /** Returns the history index of the call's invocation. */
     int invoked(int call) {
         return invoked[call];
     }
 
-    /** The position of the call's {@code ok} in the history; {@link #NEVER} when its outcome is unknown. */
+    /** Returns the history index of the call's {@code ok}, or {@link #NEVER} if the call is indeterminate. */
     int returned(int call) {
         return returned[call];
     }
 
-    /** What the call does. */
     Action actionOf(int call) {
         return actions.get(action[call]);
     }
 
-    /** True when the outcome of the call is known: it took effect. */
+    /** Returns true if the call completed with {@code ok}, and false if it is indeterminate. */
     boolean certain(int call) {
         return returned[call] != NEVER;
     }
 
-    /** The call that returned at this position of the history. */
+    /** Returns the call that completed at the given history index. */
     int returnedAt(int position) {
         for (int call = 0; call < size(); call++) {
             if (returned[call] == position) {
                 return call;
             }
         }
-        throw new IllegalArgumentException("no call returned at position " + position);
+        throw new IllegalArgumentException("no call completed at index " + position);
     }
 
-    /** Invocations and returns in the order they happened: {@code call * 2} for an invocation, {@code call * 2 + 1} for a return. */
+    /**
+     * Returns all events in history order, encoded as {@code call * 2} for an invocation and {@code call * 2 + 1} for a
+     * completion.
+     */
     int[] events() {
         int[] certain = new int[size()];
         int returns = 0;
@@ -154,8 +158,8 @@ final class Calls {
                 certain[returns++] = call;
             }
         }
-        // Returns are nearly in order of invocation, so an insertion sort is linear in the history and quadratic in its
-        // concurrency.
+        // Calls complete almost in invocation order, so insertion sort is linear in the length of the history and
+        // quadratic only in its concurrency.
         for (int i = 1; i < returns; i++) {
             int call = certain[i];
             int place = i;
@@ -176,10 +180,11 @@ final class Calls {
     }
 
     /**
-     * What had happened when the completion at this position was recorded. A prefix of a linearizable history is linearizable.
+     * Returns the prefix that ends with the completion at the given history index. Calls still pending there become
+     * indeterminate. Every prefix of a linearizable history is linearizable.
      *
-     * @param unanswered what the call invoked at a position does when nothing is known of its answer, for those that were still open; null when
-     *     that is nothing
+     * @param unanswered maps the invocation index of a pending call to its action without a response, or to null if the
+     *     call can be ignored
      */
     Calls upTo(int position, IntFunction<@Nullable Action> unanswered) {
         BitSet kept = new BitSet();
@@ -201,8 +206,9 @@ final class Calls {
     }
 
     /**
-     * The position by which the calls invoked at these positions, and all that offer what they need, had returned, as far as they ever did: what they
-     * contradict is complete then. {@link #NEVER} when no positions are given.
+     * Returns the history index of the last {@code ok} among the calls invoked at the given indexes and, transitively,
+     * all calls that offer what they need. A violation among those calls is complete at that index. Returns
+     * {@link #NEVER} if {@code positions} is null or a call's dependencies are unknown.
      */
     int settled(@Nullable List<Integer> positions) {
         if (positions == null) {
@@ -235,7 +241,7 @@ final class Calls {
         return last;
     }
 
-    /** Only these calls. */
+    /** Returns a copy that contains only the given calls. */
     Calls restricted(BitSet kept) {
         return restricted(kept, new BitSet());
     }
@@ -255,7 +261,7 @@ final class Calls {
         return new Calls(actions, action, invoked, returned);
     }
 
-    /** The same, knowing only the actions that occur, each once. */
+    /** Returns a copy whose action table has no unused or duplicate entries. */
     Calls compacted() {
         int[] renumbered = new int[actions.size()];
         Arrays.fill(renumbered, -1);
@@ -275,7 +281,7 @@ final class Calls {
         return new Calls(occurring, action, invoked, returned);
     }
 
-    /** The same, some calls doing something else. */
+    /** Returns a copy in which the given calls have different actions. */
     Calls with(Map<Integer, Action> changed) {
         Map<Action, Integer> known = new HashMap<>();
         List<Action> distinct = new ArrayList<>();
@@ -290,12 +296,12 @@ final class Calls {
         return new Calls(distinct, numbers, invoked, returned);
     }
 
-    /** The call that was invoked at this position; negative when there is none. */
+    /** Returns the call invoked at the given history index, or a negative number if there is none. */
     int invokedAt(int position) {
         return Arrays.binarySearch(invoked, position);
     }
 
-    /** How many were invoked before this position. */
+    /** Returns the number of calls invoked before the given history index. */
     int invokedBefore(int position) {
         int place = Arrays.binarySearch(invoked, position);
         return place >= 0 ? place : -place - 1;

@@ -4,7 +4,8 @@ import io.schism.checkers.BudgetMeter;
 import java.util.Arrays;
 
 /**
- * A set of configurations of which none covers another ({@link Layout#covers}), in the order they were added, in one array of longs. Not thread-safe.
+ * An insertion-ordered set of configurations in which none covers another ({@link Layout#covers}), packed into one
+ * array of longs. Not thread-safe.
  */
 final class Configurations {
     private static final int NONE = -1;
@@ -18,8 +19,8 @@ final class Configurations {
     private int size;
     private int alive;
 
-    // Buckets of configurations with the same state and the same calls that change; a bucket of an older generation is
-    // empty.
+    // Hash buckets, keyed by the state and the CHANGES bits. A bucket from an older generation counts as empty, which
+    // makes clear() O(1).
     private int[] heads = new int[64];
     private int[] generations = new int[64];
     private int generation = 1;
@@ -36,12 +37,12 @@ final class Configurations {
     private static final byte COVERED = 1;
     private static final byte FRUITLESS = 2;
 
-    /** How many places are taken; some of them by configurations that were covered later. */
+    /** Returns the number of used entries, including configurations that have since been covered. */
     int size() {
         return size;
     }
 
-    /** How many configurations there are. */
+    /** Returns the number of configurations that are not covered. */
     int alive() {
         return alive;
     }
@@ -50,7 +51,7 @@ final class Configurations {
         return (flags[place] & COVERED) == 0;
     }
 
-    /** The mark that {@link #add} was given. */
+    /** Returns the {@code fruitless} flag that was passed to {@link #add}; see rule 5 in {@link Search}. */
     boolean isFruitless(int place) {
         return (flags[place] & FRUITLESS) != 0;
     }
@@ -73,7 +74,7 @@ final class Configurations {
         }
     }
 
-    /** Adds the configuration unless one that is there covers it; takes those away that it covers. */
+    /** Adds the configuration unless an existing one covers it, and removes the configurations that it covers. */
     void add(long[] configuration, boolean fruitless) {
         int bucket = bucket(configuration, 0);
         int before = NONE;

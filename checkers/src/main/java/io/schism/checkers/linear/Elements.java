@@ -9,8 +9,8 @@ import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The elements of a queue into which no element is put twice: who put each in and who took it out. Elements of the initial state were put in
- * before everything else, in their order. Not thread-safe.
+ * Maps each element of a queue with unique elements to its enqueue and dequeue calls. Initial elements count as
+ * enqueued in order before the history starts. Not thread-safe.
  */
 final class Elements {
     static final int NONE = -1;
@@ -29,7 +29,7 @@ final class Elements {
         }
     }
 
-    /** The number of an element; a new one has neither been put in nor taken. */
+    /** Returns the element's id, registering a new element as neither enqueued nor dequeued. */
     private int number(Object element) {
         Integer known = numbers.putIfAbsent(element, numbers.size());
         if (known != null) {
@@ -45,7 +45,7 @@ final class Elements {
         return number;
     }
 
-    /** Notes who put the element in; false when it was there before. */
+    /** Records the element's enqueue. Returns false if the element is initial or was already enqueued. */
     boolean put(Object element, int call) {
         int before = numbers.size();
         int number = number(element);
@@ -56,7 +56,7 @@ final class Elements {
         return !known;
     }
 
-    /** Notes who took the element out; who took it before, or {@link #NONE}. */
+    /** Records the element's dequeue. Returns the call that already dequeued it, or {@link #NONE}. */
     int take(Object element, int call) {
         int number = number(element);
         int before = taken[number];
@@ -74,12 +74,12 @@ final class Elements {
         return taken[element];
     }
 
-    /** True when it was taken but neither put in nor there in the beginning. */
+    /** Returns whether the element was dequeued although it was neither enqueued nor initially present. */
     boolean fromNowhere(int element) {
         return put[element] == NONE && element >= initial;
     }
 
-    /** When the call that put it in was invoked, and when it returned; before everything else for the initial state. */
+    /** Returns the history index at which the element's enqueue was invoked; negative for an initial element. */
     int putInvoked(int element) {
         return element < initial ? element - initial : calls.invoked(put[element]);
     }
@@ -88,7 +88,7 @@ final class Elements {
         return element < initial ? element - initial : calls.returned(put[element]);
     }
 
-    /** When the call that took it out was invoked, and when it returned; {@link Calls#NEVER} when it stays. */
+    /** Returns the history index at which the element's dequeue was invoked, or {@link Calls#NEVER} if it has none. */
     int takeInvoked(int element) {
         return taken[element] == NONE ? Calls.NEVER : calls.invoked(taken[element]);
     }
@@ -97,7 +97,7 @@ final class Elements {
         return taken[element] == NONE ? Calls.NEVER : calls.returned(taken[element]);
     }
 
-    /** The calls that put in and took out these elements, and these calls. */
+    /** Returns the enqueues and dequeues of the given elements, followed by the additional calls. */
     int[] callsOf(int[] elements, int... more) {
         int[] all = new int[elements.length * 2 + more.length];
         int count = 0;
@@ -115,7 +115,7 @@ final class Elements {
         return Arrays.copyOf(all, count);
     }
 
-    /** The elements in ascending order of a key. */
+    /** Returns the element ids in ascending order of the given key. */
     int[] sorted(IntUnaryOperator key) {
         long[] keyed = new long[count()];
         for (int element = 0; element < keyed.length; element++) {
@@ -126,12 +126,12 @@ final class Elements {
     }
 
     /**
-     * Elements that were there all through an interval, or null. An element is there for certain from the return of the call that put it in
-     * to the invocation of the one that took it out. Those stretches are merged to the longest ones they cover together; a call that found
-     * nothing and lies within one had no instant to do so.
+     * Finds an empty dequeue during which the queue was never empty. An element is definitely present from the
+     * completion of its enqueue to the invocation of its dequeue. Overlapping intervals are merged; an empty dequeue
+     * that lies inside a merged interval has no linearization point.
      *
-     * @param empty the calls that found nothing
-     * @return the calls of a contradiction
+     * @param empty the dequeues that found the queue empty
+     * @return the calls involved in the violation, or null if there is none
      */
     int @Nullable [] emptyTooSoon(List<Integer> empty) {
         if (empty.isEmpty()) {
@@ -158,7 +158,7 @@ final class Elements {
                 }
                 to = Math.max(to, takeInvoked(element));
             }
-            // A stretch that begins before the call may be carried on by elements put in while it lasted.
+            // Elements enqueued during the call can extend an interval that began before it.
             int reach = to;
             int look = next;
             while (from != Integer.MIN_VALUE
@@ -176,7 +176,7 @@ final class Elements {
         return null;
     }
 
-    /** Few of the elements, sorted by the time they were put in, that cover the interval between them. */
+    /** Greedily selects elements whose presence covers the interval. The input is sorted by enqueue completion. */
     private int[] chain(int[] sorted, int from, int to) {
         int[] chain = new int[sorted.length];
         int length = 0;

@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.SpentException;
 import io.schism.checkers.Evidence;
@@ -19,14 +20,23 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the calls that {@link Shrinker} picked into evidence: the lines as they were recorded, and a sentence that is true of the whole history.
+ * Builds the {@link Evidence} for the calls that {@link Shrinker} selected. The operations are shown as recorded, and
+ * the message is true of the whole history, not only of the selection.
  *
- * <p>Details of the evidence: {@code key}; {@code model}; {@code initial}, the state before the first call; {@code failing}, the index of
- * the operation that returned what cannot be; {@code failingInvocation}, the index of its invocation; {@code replacedBy}, where it is known, the
- * index of the invocation that replaced what was found; {@code lastState}, all states that it can have found, empty when they are many;
- * {@code paths}, at most 8 orders of the calls shown that lead there, each a list of steps {@code {"operation": index of the invocation, "state":
- * state after it}}, the last 100 of them where there are more; {@code operations}, how many calls are shown; {@code operationsBefore}, how many
- * the key had by then; {@code confirmed}, whether the plain search found the same.
+ * <p>The evidence has these details:
+ *
+ * <ul>
+ *   <li>{@code key} and {@code model};
+ *   <li>{@code initial}: the initial state;
+ *   <li>{@code failing} and {@code failingInvocation}: the indexes of the illegal completion and of its invocation;
+ *   <li>{@code replacedBy}: the index of the invocation that overwrote the observed value, if known;
+ *   <li>{@code lastState}: all states that the failing call could have observed, or empty if there are too many;
+ *   <li>{@code paths}: up to 8 orders of the shown calls that lead to the failing call, each limited to its last 100
+ *       steps of the form {@code {"operation": invocation index, "state": resulting state}};
+ *   <li>{@code operations}: the number of calls shown;
+ *   <li>{@code operationsBefore}: the number of calls on the key up to the failure;
+ *   <li>{@code confirmed}: whether {@link PlainSearch} also found the shown calls invalid.
+ * </ul>
  */
 final class Explanation {
     private static final int PATHS_SHOWN = 8;
@@ -48,12 +58,12 @@ final class Explanation {
     }
 
     /**
-     * The evidence.
+     * Builds the evidence.
      *
      * @param shrunk the calls to show
-     * @param failing the position of the completion that cannot be explained
-     * @param grounds why it cannot be
-     * @param before how many calls the key had by then
+     * @param failing the history index of the illegal completion
+     * @param grounds the reason why that completion is illegal
+     * @param before the number of calls on the key up to that completion
      */
     Evidence of(
             Shrinker.Shrunk shrunk, int failing, Grounds grounds, int before, boolean confirmed, BudgetMeter meter) {
@@ -75,44 +85,53 @@ final class Explanation {
         details.put("operations", (long) calls.size());
         details.put("operationsBefore", (long) before);
         details.put("confirmed", confirmed);
-        String contradiction = new Grounds.Wording(history, key).judged(calls.invoked(target)) + " "
+        String contradiction = grounds.anomaly() + ": " + wording().judged(calls.invoked(target)) + ", but "
                 + because(target, grounds, shrunk, states);
         List<Operation> operations = operations(calls, grounds.beside());
         return new Evidence(
                 "nonlinearizable", contradiction, explanation(operations, contradiction), operations, details, null);
     }
 
+    private Grounds.Wording wording() {
+        return new Grounds.Wording(history, model, key);
+    }
+
+    /** Returns why the target is illegal, as a clause that follows "but". */
     private String because(int target, Grounds grounds, Shrinker.Shrunk shrunk, List<@Nullable Object> states) {
         Action found = shrunk.calls().actionOf(target);
         if (found.impossible() != null) {
             return found.impossible();
         }
         if (grounds.sentence() != null) {
-            return "cannot be explained: " + grounds.sentence();
+            return grounds.sentence();
         }
         if (states.isEmpty()) {
-            return "cannot be explained: it fits no order of the operations up to then";
+            return "no order of the operations up to that point allows this";
         }
         if (shrunk.states().stream().anyMatch(state -> !found.after(state).isEmpty())) {
-            // The state is not the reason: the call is legal in it, as an acquire is when the lock is free.
-            return "cannot be explained: wherever it can take effect, " + rivals(shrunk.calls(), target);
+            // The call is legal in some state, like an acquire of a free lock, so the conflict is with a concurrent
+            // call.
+            return "at every possible linearization point " + rivals(shrunk.calls(), target);
         }
-        String more = states.size() > STATES_NAMED ? " or one of " + (states.size() - STATES_NAMED) + " more" : "";
+        String more =
+                states.size() > STATES_NAMED ? " or " + Amounts.count(states.size() - STATES_NAMED, "other value") : "";
         String doubt = shrunk.unseen() == 0
                 ? ""
-                : "; what " + (shrunk.unseen() == 1 ? "another one" : shrunk.unseen() + " others")
-                        + " without an answer may have done does not explain it either";
-        return "cannot be explained: in every order of the operations up to then it finds the state "
+                : "; " + Amounts.count(shrunk.unseen(), "unobserved indeterminate operation")
+                        + " cannot explain it either";
+        return "in every legal order of the operations up to that point, the state is "
                 + states.stream()
                         .limit(STATES_NAMED)
-                        .map(state -> state instanceof String text ? '"' + text + '"' : Grounds.Wording.text(state))
+                        .map(state -> state instanceof String text
+                                ? '"' + text + '"'
+                                : wording().value(state))
                         .collect(Collectors.joining(" or "))
                 + more + doubt;
     }
 
     /** Names the calls that completed while the target was pending, because its effect makes one of them illegal. */
     private String rivals(Calls calls, int target) {
-        Grounds.Wording wording = new Grounds.Wording(history, key);
+        Grounds.Wording wording = wording();
         List<String> rivals = IntStream.range(0, calls.size())
                 .filter(call ->
                         calls.returned(call) > calls.invoked(target) && calls.returned(call) < calls.returned(target))
@@ -127,7 +146,7 @@ final class Explanation {
 
     private String explanation(List<Operation> operations, String contradiction) {
         StringBuilder text = new StringBuilder(contradiction).append(".\n");
-        text.append("No order of these operations keeps real time and the rules of ")
+        text.append("These operations have no order that respects real time and is legal for model ")
                 .append(model.name())
                 .append(":\n");
         for (Operation operation : operations.subList(0, Math.min(LINES_SHOWN, operations.size()))) {
@@ -140,12 +159,14 @@ final class Explanation {
                     Literal.of(operation.value())));
         }
         if (operations.size() > LINES_SHOWN) {
-            text.append("  … and ").append(operations.size() - LINES_SHOWN).append(" lines more\n");
+            text.append("  … and ")
+                    .append(Amounts.count(operations.size() - LINES_SHOWN, "more line"))
+                    .append('\n');
         }
         return text.toString();
     }
 
-    /** The lines of these calls, as they were recorded. */
+    /** Returns the recorded invocations and completions of these calls, in history order. */
     private List<Operation> operations(Calls calls, List<Integer> beside) {
         TreeMap<Integer, Operation> lines = new TreeMap<>();
         IntStream.concat(
@@ -161,13 +182,13 @@ final class Explanation {
         return List.copyOf(lines.values());
     }
 
-    /** Some orders of the calls that lead to the failing one. */
+    /** Returns some of the orders in which the calls can take effect before the failing call returns. */
     private List<Object> paths(Calls calls, int failing, BudgetMeter meter) {
         List<Orders.Node> last;
         try {
             last = Orders.until(calls, failing, initial, meter.withSteps(STEPS_ALLOWED));
         } catch (SpentException e) {
-            return List.of(); // The verdict stands; only the picture of the way there is missing.
+            return List.of(); // The paths are optional and do not affect the verdict.
         }
         List<Object> paths = new ArrayList<>();
         for (Orders.Node node : last.subList(0, Math.min(PATHS_SHOWN, last.size()))) {

@@ -8,16 +8,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queues into which no element is put twice, in time O(n log n). The violations are those of Henzinger, Sezgin and Vafeiadis,
- * <i>Aspect-oriented linearizability proofs</i>, CONCUR 2013, section 3: an element taken that was never put in, or before that; an element
- * taken twice; two elements put in one after the other and taken the other way round, or the first never taken; an answer "empty" while some
- * element was there at every instant. That these can be found by sorting is also behind Abdulla et al., PLDI 2025, and Lee and Mathur, OOPSLA 2025.
+ * Checks a FIFO queue with unique elements in O(n log n) time. It looks for the four violations of Henzinger, Sezgin
+ * and Vafeiadis, <i>Aspect-oriented linearizability proofs</i>, CONCUR 2013, section 3:
  *
- * <p><b>Unknown outcomes.</b> An enqueue of unknown outcome whose element nobody took is left out ({@link UnseenCalls}); any other took effect and
- * returned never. A dequeue of unknown outcome may have taken any one element. An element <i>a</i> that no known call took must have been taken
- * by one of these when some <i>b</i> put in after it was taken: by a call invoked before the earliest return of such a dequeue of <i>b</i>, its
- * deadline; and returning never it can break no other rule. Elements can be given to such calls exactly when, both sorted, the k-th
- * invocation is before the k-th deadline. With answers "empty" as well, taking more may be needed: then the search decides.
+ * <ol>
+ *   <li>An element is dequeued without having been enqueued first.
+ *   <li>An element is dequeued twice.
+ *   <li>Of two elements enqueued in sequence, the second is dequeued, and the first is dequeued later or never.
+ *   <li>A dequeue returns empty although some element was present at every instant.
+ * </ol>
+ *
+ * <p>Abdulla et al., PLDI 2025, and Lee and Mathur, OOPSLA 2025, also find these violations by sorting.
+ *
+ * <p><b>Indeterminate calls.</b> An indeterminate enqueue whose element was never dequeued is dropped
+ * ({@link UnseenCalls}); any other took effect and is treated as never returning. An indeterminate dequeue may have
+ * removed any one element. If no {@code ok} call dequeued <i>a</i>, but some <i>b</i> enqueued after <i>a</i> was
+ * dequeued, then an indeterminate dequeue must have removed <i>a</i>. That call must be invoked before the
+ * <em>deadline</em> of <i>a</i>: the earliest completion of a dequeue of such a <i>b</i>. Because it never returns, it
+ * cannot violate another rule. Such an assignment exists if and only if the k-th invocation precedes the k-th deadline
+ * for every k. If the history also has empty dequeues, more removals may be necessary, so the general search decides.
  */
 final class FifoMonitor {
     private final Calls calls;
@@ -30,7 +39,7 @@ final class FifoMonitor {
         this.elements = new Elements(calls, initial);
     }
 
-    /** The answer, or null where only the search can tell. */
+    /** Returns the result, or null if this algorithm does not apply and the general search must decide. */
     static @Nullable SearchResult check(Calls all, Object initial) {
         for (Action action : all.actions()) {
             if (!(action instanceof QueueAction)) {
@@ -44,7 +53,10 @@ final class FifoMonitor {
         return monitor.readable() ? monitor.check() : null;
     }
 
-    /** Takes note of all that was put in and of what was lost; false when an element was put in twice or both are mixed. */
+    /**
+     * Indexes the calls. Returns false if an element is enqueued twice, or if there are both empty and indeterminate
+     * dequeues.
+     */
     private boolean readable() {
         for (int call = 0; call < calls.size(); call++) {
             Action action = calls.actionOf(call);
@@ -94,10 +106,9 @@ final class FifoMonitor {
         return null;
     }
 
-    /** Elements that left in the wrong order. */
+    /** Returns the calls of elements that were dequeued out of order, or null if there are none. */
     private int @Nullable [] order() {
-        // While b goes through the elements as they were put in, a is the one put in for certain before b that was
-        // taken last.
+        // Visit each b in enqueue order. Among the elements definitely enqueued before b, track the one dequeued last.
         int[] byReturn = elements.sorted(elements::putReturned);
         int[] byInvocation = elements.sorted(elements::putInvoked);
         int latest = Elements.NONE;
@@ -117,9 +128,9 @@ final class FifoMonitor {
         return missing(byInvocation);
     }
 
-    /** Elements that nobody can have taken although a later one was. */
+    /** Returns the calls of elements that were overtaken and that no indeterminate dequeue can account for, or null. */
     private int @Nullable [] missing(int[] byInvocation) {
-        // From the last put in backwards: the earliest taken of those after a sets the deadline of a.
+        // Scan backwards. The deadline of a is the earliest dequeue of any element enqueued after a.
         int[] byReturn = elements.sorted(elements::putReturned);
         long[] deadlines = new long[elements.count()];
         int[] cause = new int[elements.count()];
@@ -143,7 +154,7 @@ final class FifoMonitor {
         }
         Arrays.sort(deadlines, 0, count);
         for (int i = 0; i < count; i++) {
-            // Lost calls stand in the order of their invocation, as all calls do.
+            // The indeterminate dequeues are already in invocation order.
             if (i < lost.size() && calls.invoked(lost.get(i)) < (int) (deadlines[i] >> 32)) {
                 continue;
             }

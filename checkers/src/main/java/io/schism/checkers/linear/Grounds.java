@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -16,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -25,21 +25,31 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Why an answer cannot be explained, where a few calls of the key's whole history tell: what it found was never written, or had been replaced.
+ * The reason why a call is not linearizable, in cases where a few calls from the key's history prove it. For example,
+ * the value it returned was never written or had already been overwritten.
  *
- * @param sentence the reason, as a clause; null when no few calls tell
- * @param deciding positions of the invocations that decide, in the order of the history
- * @param beside positions of invocations that took no effect, or took it later, and yet belong to the picture
- * @param replacedBy position of the invocation that replaced what was found; {@link History#NONE} when nothing did
+ * @param anomaly the name of the anomaly, which starts the violation message
+ * @param sentence the reason, as a clause that follows "but"; null if there is no simple reason
+ * @param deciding the history indexes of the invocations that prove the violation
+ * @param beside the history indexes of failed or later invocations that are shown for context
+ * @param replacedBy the history index of the invocation that overwrote the observed value, or {@link History#NONE}
  */
-record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> beside, int replacedBy) {
+record Grounds(
+        String anomaly, @Nullable String sentence, List<Integer> deciding, List<Integer> beside, int replacedBy) {
+    /** The anomaly name to use if no more specific one applies. */
+    static final String NOT_LINEARIZABLE = "Not linearizable";
+
     private static final int MOST_DECIDING = 12;
 
-    private static Grounds of(String sentence, int... calls) {
-        return new Grounds(sentence, IntStream.of(calls).boxed().toList(), List.of(), History.NONE);
+    private static Grounds of(String anomaly, String sentence, int... calls) {
+        return new Grounds(anomaly, sentence, IntStream.of(calls).boxed().toList(), List.of(), History.NONE);
     }
 
-    /** Looks for them. For one thread. */
+    private static Grounds unexplained(List<Integer> deciding) {
+        return new Grounds(NOT_LINEARIZABLE, null, deciding, List.of(), History.NONE);
+    }
+
+    /** Finds the reason why one call, the target, is not linearizable. Not thread-safe. */
     static final class Finder {
         private final History history;
         private final Model model;
@@ -51,10 +61,10 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
         private final Wording wording;
 
         /**
-         * For one call of a key.
+         * Creates a finder.
          *
-         * @param calls all calls of the key
-         * @param failing the position of the completion that cannot be explained
+         * @param calls all calls on the key
+         * @param failing the history index of the target's completion
          */
         Finder(History history, Model model, Object initial, @Nullable Object key, Calls calls, int failing) {
             this.history = history;
@@ -64,20 +74,20 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
             this.calls = calls;
             this.target = calls.returnedAt(failing);
             this.found = calls.actionOf(target);
-            this.wording = new Wording(history, key);
+            this.wording = new Wording(history, model, key);
         }
 
         Grounds find() {
-            Grounds best = new Grounds(null, List.of(), List.of(), History.NONE);
+            Grounds best = unexplained(List.of());
             if (found.impossible() != null) {
                 return best;
             }
             if (calls.actions().stream().anyMatch(action -> action.needs() == null)) {
-                return best; // A value may come about in other ways than by being written.
+                return best; // Values can arise without being written, e.g. by appends.
             }
             for (Object token : Objects.requireNonNull(found.needs())) {
                 if (found.offers().contains(token)) {
-                    continue; // The call may have found what it wrote itself.
+                    continue; // The call may have observed its own write.
                 }
                 Grounds grounds = missing(token);
                 if (grounds == null) {
@@ -104,36 +114,42 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
             return calls.invoked(call) < calls.returned(target);
         }
 
-        /** Nobody had begun to write it. */
+        /**
+         * Explains a value that no successful or pending call had written when the target returned, or returns null.
+         */
         private @Nullable Grounds missing(Object token) {
             int[] offers = those(call -> calls.actionOf(call).offers().contains(token));
             if (found.has(initial, token) || IntStream.of(offers).anyMatch(this::begunByThen)) {
                 return null;
             }
-            String what = Wording.token(token) + " was ";
-            List<Integer> failed = failed(token);
+            String value = Wording.token(token);
+            boolean reads = found.effect() == Effect.READS;
             if (offers.length > 0) {
                 int first = calls.invoked(offers[0]);
                 return new Grounds(
-                        Wording.token(token) + " had not been " + wording.written(found)
-                                + " then; the first to do so was " + wording.call(first) + ", which began later",
+                        reads ? "Future read" : NOT_LINEARIZABLE,
+                        value + " had not been " + wording.written(found) + " yet; the first operation to do so, "
+                                + wording.call(first) + ", was invoked later",
                         List.of(),
                         List.of(first),
                         History.NONE);
             }
+            String never = value + " was never " + wording.written(found);
+            List<Integer> failed = failed(token);
             if (!failed.isEmpty()) {
                 int last = failed.get(failed.size() - 1);
                 return new Grounds(
-                        what + "never " + wording.written(found) + ": " + wording.call(last) + " failed"
-                                + (failed.size() == 1 ? "" : ", as did all others that tried"),
+                        reads ? "Aborted read" : NOT_LINEARIZABLE,
+                        never + ": " + wording.call(last) + " failed"
+                                + (failed.size() == 1 ? "" : ", as did every other attempt"),
                         List.of(),
                         List.of(last),
                         History.NONE);
             }
-            return of(what + "never " + wording.written(found));
+            return of(NOT_LINEARIZABLE, never);
         }
 
-        /** Invocations that would have offered this, had they not failed. */
+        /** Returns the history indexes of failed invocations that would have written the token's value. */
         private List<Integer> failed(Object token) {
             List<Integer> failed = new ArrayList<>();
             for (int position = 0; position < history.size(); position++) {
@@ -157,25 +173,29 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
                         invocation.process(), invocation.f(), invocation.value(), null, false, NullRead.UNSET));
                 return action != null && action.offers().contains(token);
             } catch (NotInModelException e) {
-                return false; // It took no effect, so the check did not need to understand it.
+                return false; // Failed calls have no effect, so the model need not support them.
             }
         }
 
-        /** After every write of it another value was there. A write without an answer had ended when somebody had read it, if it is the only one. */
+        /**
+         * Explains a value that was overwritten after its last write and before the target was invoked. If the value
+         * has only one write, that write took effect no later than the first call that observed it, even if it is
+         * indeterminate.
+         */
         private Grounds replaced(Object token) {
             int[] offers = those(
                     call -> begunByThen(call) && calls.actionOf(call).offers().contains(token));
             int[] others = those(call -> calls.returned(call) < calls.invoked(target)
                     && calls.actionOf(call).rulesOut(token));
             if (others.length == 0) {
-                return new Grounds(null, last(offers), List.of(), History.NONE);
+                return unexplained(last(offers));
             }
             int seen = offers.length == 1 && !found.has(initial, token) ? firstToSee(token, offers[0]) : -1;
             int end = IntStream.of(offers)
                     .map(call -> seen >= 0 ? calls.returned(seen) : calls.returned(call))
                     .max()
                     .orElse(-1);
-            // The last write after that tells most; a read tells as well.
+            // Prefer the last write that replaced the value, and fall back to a read of a different value.
             int other = -1;
             for (int call : others) {
                 boolean writes = calls.actionOf(call).effect() != Effect.READS;
@@ -190,23 +210,24 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
                         .filter(call -> calls.returned(call) > calls.invoked(latest))
                         .toArray()));
                 deciding.add(calls.invoked(latest));
-                return new Grounds(null, deciding, List.of(), History.NONE);
+                return unexplained(deciding);
             }
             List<Integer> deciding = new ArrayList<>(List.of(calls.invoked(other)));
-            String sentence = "after " + wording.ended(calls.invoked(other)) + ", nobody " + wording.wrote(found) + " "
-                    + Wording.token(token) + " until this call ended";
+            String sentence = wording.completed(calls.invoked(other)) + ", and no operation " + wording.wrote(found)
+                    + " " + Wording.token(token) + " in between";
             if (offers.length > 0) {
                 deciding.add(calls.invoked(offers[offers.length - 1]));
             }
             if (seen >= 0) {
                 deciding.add(calls.invoked(seen));
-                sentence += "; " + wording.call(calls.invoked(offers[0])) + " had taken effect before, as "
-                        + wording.call(calls.invoked(seen)) + " shows";
+                sentence += "; " + wording.call(calls.invoked(offers[0])) + " had taken effect earlier, because "
+                        + wording.call(calls.invoked(seen)) + " observed it";
             }
-            return new Grounds(sentence, deciding, List.of(), calls.invoked(other));
+            String anomaly = found.effect() == Effect.READS ? "Stale read" : NOT_LINEARIZABLE;
+            return new Grounds(anomaly, sentence, deciding, List.of(), calls.invoked(other));
         }
 
-        /** The first call to return that found what this one offers, if it returned before the offering call did; else negative. */
+        /** Returns the first call to complete that observed the token, or -1 if none completed before its writer. */
         private int firstToSee(Object token, int offer) {
             int first = -1;
             for (int call : those(other -> other != offer && calls.certain(other))) {
@@ -228,7 +249,7 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
                     .toList();
         }
 
-        /** An element that was taken more often than it was put in. */
+        /** Explains an element that was dequeued more often than it was enqueued. */
         private Grounds taken(Object element) {
             int[] takers = IntStream.range(0, calls.size())
                     .filter(call -> calls.returned(call) <= calls.returned(target)
@@ -242,15 +263,16 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
                     .sorted()
                     .toArray();
             if (found.has(initial, element) || takers.length <= puts.length) {
-                return new Grounds(null, last(puts), List.of(), History.NONE);
+                return unexplained(last(puts));
             }
             return of(
-                    Literal.of(element) + " had been dequeued " + times(takers.length) + " then, but enqueued at most "
-                            + times(puts.length),
+                    "Duplicate dequeue",
+                    Literal.of(element) + " had by then been dequeued " + times(takers.length)
+                            + " and enqueued at most " + times(puts.length),
                     involved);
         }
 
-        /** An element that was in the queue all the time: before the one that was taken, or when nothing was found. */
+        /** Explains a dequeue that skipped an older element or found a non-empty queue empty, or returns null. */
         private @Nullable Grounds waiting() {
             boolean first = found instanceof QueueAction.Dequeue;
             if (!first && !(found instanceof QueueAction.Empty) && !(found instanceof BagAction.Empty)) {
@@ -262,7 +284,7 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
             for (int call : those(this::begunByThen)) {
                 Action action = calls.actionOf(call);
                 if (action instanceof QueueAction.Lost || action instanceof BagAction.Lost) {
-                    return null; // It may have taken any element.
+                    return null; // An indeterminate dequeue may have removed any element.
                 }
                 taken.addAll(Objects.requireNonNull(action.needs()));
                 boolean same = !Collections.disjoint(action.offers(), sought);
@@ -277,10 +299,12 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
                 if (!element.isEmpty() && !taken.contains(element.get(0)) && !element.equals(sought)) {
                     int[] puts = those(call -> calls.actionOf(call).offers().equals(sought) && begunByThen(call));
                     return of(
-                            Literal.of(element.get(0)) + " was in the queue" + (first ? " before it" : "") + ": "
-                                    + wording.ended(calls.invoked(put)) + " before "
-                                    + (first ? "any enqueue of " + Literal.of(sought.get(0)) : "this call")
-                                    + " began, and nobody tried to dequeue it until this call ended",
+                            NOT_LINEARIZABLE,
+                            Literal.of(element.get(0)) + " was " + (first ? "ahead of it " : "") + "in the queue: "
+                                    + wording.call(calls.invoked(put)) + " " + wording.outcome(calls.invoked(put))
+                                    + " before "
+                                    + (first ? "any enqueue of " + Literal.of(sought.get(0)) : "this dequeue")
+                                    + " was invoked, and no operation dequeued it in between",
                             IntStream.concat(IntStream.of(put), IntStream.of(first ? puts : new int[0]))
                                     .map(calls::invoked)
                                     .toArray());
@@ -293,7 +317,7 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
             return count == 1 ? "once" : count == 2 ? "twice" : count + " times";
         }
 
-        /** An element that was added before the call began, not removed since, and is not there. */
+        /** Explains a response that lacks a set element that was added earlier and not removed, or returns null. */
         private @Nullable Grounds lacking() {
             for (int add : those(call ->
                     calls.returned(call) < calls.invoked(target) && calls.actionOf(call) instanceof SetAction.Add)) {
@@ -306,8 +330,9 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
                         > 0;
                 if (found.rulesOut(element) && !removed) {
                     return of(
-                            Wording.token(element) + " is missing: after " + wording.ended(calls.invoked(add))
-                                    + ", nobody removed it until this call ended",
+                            "Missing element",
+                            wording.completed(calls.invoked(add)) + ", and no operation removed "
+                                    + Wording.token(element) + " in between",
                             calls.invoked(add));
                 }
             }
@@ -315,16 +340,22 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
         }
     }
 
-    /** Calls and values in the words of a sentence. */
+    /** Formats calls and values for violation messages. */
     static final class Wording {
         private static final int LONGEST = 12;
+        /** Earlier times are omitted, because they would print as 0.000 s or the history has no timestamps. */
         private static final long SHORTEST_TIME = 1_000_000;
 
+        /** The functions whose argument is only a placeholder for the result. */
+        private static final Set<String> QUERIES = Set.of("read", "get", "dequeue");
+
         private final History history;
+        private final Model model;
         private final @Nullable Object key;
 
-        Wording(History history, @Nullable Object key) {
+        Wording(History history, Model model, @Nullable Object key) {
             this.history = history;
+            this.model = model;
             this.key = key;
         }
 
@@ -342,7 +373,7 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
             return token instanceof Optional<?> value ? text(value.orElse(null)) : text(token);
         }
 
-        /** A value; of a long list its beginning and its length. */
+        /** Formats a value. A long list is abbreviated to its first elements and its length. */
         static String text(@Nullable Object value) {
             if (!(value instanceof List<?> list) || list.size() <= LONGEST) {
                 return Literal.of(value);
@@ -351,32 +382,44 @@ record Grounds(@Nullable String sentence, List<Integer> deciding, List<Integer> 
             return some.substring(0, some.length() - 1) + ", …] (" + list.size() + " elements)";
         }
 
-        /** {@code write 3 by process 4 (operation 7)}. */
+        /** Formats an argument, a result or a shown state of the model. */
+        String value(@Nullable Object value) {
+            String description = model.describe(value);
+            return description == null ? text(value) : description;
+        }
+
+        /** Names a call: {@code write 3 on n2 (operation 7)}. */
         String call(int invocation) {
             return call(invocation, "");
         }
 
-        /** The call that is judged, with its key. */
+        /** Describes the failing call: {@code read on n1 (key x, operation 9) returned 1 at 12.300 s}. */
         String judged(int invocation) {
-            return call(invocation, key == null ? "" : " on key " + key);
+            return call(invocation, key == null ? "" : "key " + key + ", ") + " " + outcome(invocation);
         }
 
-        private String call(int invocation, String where) {
-            Operation begun = history.get(invocation);
+        private String call(int invocation, String keyPrefix) {
+            Operation request = history.get(invocation);
             int pair = history.pairOf(invocation);
-            Operation last = pair == History.NONE ? begun : history.get(pair);
-            Object value = last.value() == null ? begun.value() : last.value();
-            boolean both = begun.value() != null && !begun.value().equals(value) && !(value instanceof List);
-            boolean says = value != null || !Set.of("acquire", "release").contains(begun.f());
-            return begun.f() + (both ? " " + text(begun.value()) + " →" : "") + (says ? " " + text(value) : "") + where
-                    + " by process " + begun.process() + " (operation " + last.index() + ")";
+            Operation last = pair == History.NONE ? request : history.get(pair);
+            boolean hasArgument = request.value() != null && !QUERIES.contains(request.f());
+            return request.f() + (hasArgument ? " " + value(request.value()) : "") + " " + last.origin() + " ("
+                    + keyPrefix + "operation " + last.index() + ")";
         }
 
-        /** {@code write 3 by process 4 (operation 7) ended at 12.100 s}. */
-        String ended(int invocation) {
-            long time = history.get(history.pairOf(invocation)).time();
-            return call(invocation) + " ended"
-                    + (time < SHORTEST_TIME ? "" : String.format(Locale.ROOT, " at %.3f s", time / 1e9));
+        /** Describes an earlier call: {@code write 3 on n2 (operation 7) had already succeeded at 12.100 s}. */
+        String completed(int invocation) {
+            return call(invocation) + " had already " + outcome(invocation);
+        }
+
+        /** Describes an {@code ok} completion: {@code returned 1 at 12.300 s}, or {@code succeeded} without a result. */
+        String outcome(int invocation) {
+            Operation request = history.get(invocation);
+            Operation response = history.get(history.pairOf(invocation));
+            boolean hasResult = QUERIES.contains(request.f())
+                    || (response.value() != null && !response.value().equals(request.value()));
+            return (hasResult ? "returned " + value(response.value()) : "succeeded")
+                    + (response.time() < SHORTEST_TIME ? "" : " at " + Amounts.moment(response.time()));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.checkers.linear;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.SpentException;
 import io.schism.checkers.CheckResult;
@@ -22,17 +23,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** One check of one history: checks the keys side by side and puts their answers together. */
+/** One linearizability check of one history. Checks the keys in parallel and merges their results. */
 final class HistoryCheck {
     private static final int KEYS_NAMED = 16;
     private static final long STEPS_TO_CONFIRM = 5_000;
 
-    /** What the evidence may take of the time that is left; the verdict is known by then. */
+    /** The fraction of the remaining time that building evidence may use. The verdict is already known by then. */
     private static final double SHARE_OF_EVIDENCE = 0.5;
 
     private static final double SHARE_OF_FIRST = 0.1;
 
-    /** What became of one key: an answer, or the reason why there is none. */
+    /** The outcome for one key: a search result, or the reason why the key is undecided. */
     private record Checked(@Nullable Calls calls, @Nullable SearchResult answer, String unknown) {}
 
     private final String checker;
@@ -73,7 +74,7 @@ final class HistoryCheck {
         for (int i = 0; i < parts.size(); i++) {
             order.add(i);
         }
-        // The longest first, so that no thread is left alone with it at the end.
+        // Start with the largest keys, so that no thread is still working on one after the others have finished.
         order.sort(Comparator.comparingInt(i -> -parts.get(i).count));
         AtomicInteger next = new AtomicInteger();
         Runnable work = () -> {
@@ -95,7 +96,7 @@ final class HistoryCheck {
         return checked;
     }
 
-    /** Waits for the thread, which keeps the budget itself; an interrupt is handed on and ends it early. */
+    /** Waits for a worker, which enforces the budget itself. An interrupt is forwarded to the worker to stop it. */
     private static void join(Thread helper) {
         boolean interrupted = Thread.currentThread().isInterrupted();
         if (interrupted) {
@@ -124,8 +125,7 @@ final class HistoryCheck {
         } catch (SpentException | NotInModelException e) {
             return new Checked(calls, null, String.valueOf(e.getMessage()));
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            // A model may be the user's own: whatever it throws leaves this key undecided, and the other keys are
-            // checked still.
+            // Models can be user code. An exception leaves this key undecided without affecting the other keys.
             return new Checked(calls, null, "the check failed: " + e);
         }
     }
@@ -175,15 +175,16 @@ final class HistoryCheck {
             String where = parts.size() == 1 ? "" : "key " + parts.get(firstUnknown).key + ": ";
             return CheckResult.of(checker, Verdict.UNKNOWN, where + checked.get(firstUnknown).unknown, details);
         }
-        String keys = parts.size() == 1 ? "" : " on " + parts.size() + " keys";
+        String keys = parts.size() == 1 ? "" : " on " + Amounts.count(parts.size(), "key");
         return CheckResult.of(
                 checker,
                 Verdict.VALID,
-                operations + " operations" + keys + " are linearizable for " + model.name(),
+                Amounts.count(operations, "operation") + keys + (operations == 1 ? " is" : " are")
+                        + " linearizable (model " + model.name() + ")",
                 details);
     }
 
-    /** How much there is to be shown of a key that failed. */
+    /** Estimates the size of the counterexample of an invalid key, in calls. */
     private static int length(Checked one) {
         SearchResult answer = Objects.requireNonNull(one.answer);
         List<Integer> core = answer.core();
@@ -208,8 +209,9 @@ final class HistoryCheck {
             shrunk = new Shrinker(before, failing, initial, share)
                     .shrink(grounds, Objects.requireNonNullElse(again.core(), List.of()));
         } catch (SpentException e) {
-            String reason = "an operation" + (part.key == null ? "" : " on key " + part.key)
-                    + " cannot be explained, but which one was not found: " + e.getMessage();
+            String reason =
+                    Grounds.NOT_LINEARIZABLE + ": the operations" + (part.key == null ? "" : " on key " + part.key)
+                            + " have no legal order; no counterexample is available because " + e.getMessage();
             return CheckResult.invalid(checker, reason, details, List.of());
         }
         boolean confirmed;
@@ -217,13 +219,13 @@ final class HistoryCheck {
             confirmed = PlainSearch.run(shrunk.calls(), initial, share.withSteps(STEPS_TO_CONFIRM))
                     .isInvalid();
             if (!confirmed) {
-                // Must not happen. If it does, one of the two searches is wrong.
+                // One of the two searches has a bug, so neither verdict can be trusted.
                 return CheckResult.of(
                         checker,
                         Verdict.UNKNOWN,
-                        "the quick and the plain search disagree on "
-                                + shrunk.calls().size()
-                                + " operations; this is a mistake of the checker, please report it with the history",
+                        "the optimized and reference searches disagree on "
+                                + Amounts.count(shrunk.calls().size(), "operation")
+                                + "; this is a bug in the checker, please report it with the history",
                         details);
             }
         } catch (SpentException e) {
@@ -234,7 +236,10 @@ final class HistoryCheck {
         return CheckResult.invalid(checker, evidence.contradiction(), details, List.of(evidence));
     }
 
-    /** Notes when the first of all keys could no longer be explained, given when one of them could not; nothing when there is no time to find out. */
+    /**
+     * Records the time of the earliest violation on any key, given the failing index of one key. Records nothing if the
+     * time budget runs out.
+     */
     private void noteFirst(int failing, List<Checked> others, Map<String, @Nullable Object> details) {
         BudgetMeter share = meter.share(SHARE_OF_FIRST);
         int first = failing;
@@ -255,7 +260,10 @@ final class HistoryCheck {
         return new ArrayList<>(keys.subList(0, Math.min(KEYS_NAMED, keys.size())));
     }
 
-    /** Splits a history by key: it is linearizable exactly when each key is (Herlihy and Wing, TOPLAS 12(3), 1990, theorem 1). */
+    /**
+     * Splits a history by key. A history is linearizable if and only if each key's sub-history is (Herlihy and Wing,
+     * TOPLAS 12(3), 1990, theorem 1).
+     */
     static final class Keys {
         /** The invocations of one key that may have taken effect. */
         static final class Part {
@@ -277,7 +285,7 @@ final class HistoryCheck {
 
         private Keys() {}
 
-        /** The parts, in the order in which the keys appear. */
+        /** Returns one part per key, in order of first appearance. */
         static List<Part> of(History history) {
             Map<@Nullable Object, Part> parts = new HashMap<>();
             List<Part> ordered = new ArrayList<>();
@@ -302,7 +310,7 @@ final class HistoryCheck {
         }
     }
 
-    /** Whether the calls of one key have a linearization, found by the quickest way that is open to them. */
+    /** Checks the calls on one key with the fastest algorithm that applies to them. */
     static SearchResult checkKey(Calls calls, Object initial, BudgetMeter meter) {
         int impossible = impossible(calls);
         if (impossible >= 0) {
@@ -312,7 +320,7 @@ final class HistoryCheck {
         return answer != null ? answer : Search.run(calls, initial, meter);
     }
 
-    /** The first call whose answer no state allows; -1 when there is none. */
+    /** Returns the first call whose response is illegal in every state, or -1 if there is none. */
     private static int impossible(Calls calls) {
         if (calls.actions().stream().allMatch(action -> action.impossible() == null)) {
             return -1;

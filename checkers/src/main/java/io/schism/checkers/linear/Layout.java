@@ -5,28 +5,30 @@ import io.schism.checkers.model.Action.Effect;
 import java.util.Arrays;
 
 /**
- * Where the parts of a configuration stand in its words. A configuration is a state and, for each open call, whether it has taken effect:
+ * The bit layout of a configuration in an array of longs. Immutable.
+ *
+ * <p>A configuration consists of a model state and, for each pending call, whether it has taken effect:
  *
  * <ul>
- *   <li>the state's number;
- *   <li>a bit for each open call that {@link Effect#CHANGES} the state: it has taken effect;
- *   <li>a bit for each open call that only {@link Effect#READS}: it has taken effect;
- *   <li>two bits for each open call that {@link Effect#OVERWRITES}: <em>used</em>, it has taken effect; <em>free</em>, it may have, unseen
- *       (see {@link Search});
- *   <li>a small number for each action among the calls of unknown outcome: how many of these have taken effect.
+ *   <li>the id of the state;
+ *   <li>one bit for each pending {@link Effect#CHANGES} call, set once it has taken effect;
+ *   <li>one bit for each pending {@link Effect#READS} call, set once it has taken effect;
+ *   <li>two bits for each pending {@link Effect#OVERWRITES} call: <em>used</em> if it has taken effect, and
+ *       <em>free</em> if it may have taken effect unobserved (see {@link Search});
+ *   <li>one counter for each distinct action of the indeterminate calls: how many of them have taken effect.
  * </ul>
  *
- * Open calls of one kind share slots: a slot is given again when its call has returned. Immutable.
+ * <p>A call's bit slot is reused by another call of the same kind after it returns.
  */
 final class Layout {
     private static final int READS = 0;
     private static final int OVERWRITES = 1;
     private static final int CHANGES = 2;
 
-    /** For each call of known outcome its slot among those of its kind. */
+    /** The bit slot of each {@code ok} call, among the calls with the same kind of effect. */
     final int[] slot;
 
-    /** First word of the bits of calls that change, of reads, of overwrites that are used, of those that are free, of the counts. */
+    /** The offset, in words, of the CHANGES bits. The next four fields are the offsets of the other sections. */
     final int changes;
 
     final int reads;
@@ -34,13 +36,13 @@ final class Layout {
     final int free;
     final int counts;
 
-    /** Words of a configuration. */
+    /** The size of a configuration, in words. */
     final int words;
 
-    /** The highest bit of each count, which a count never reaches; one mask for each word from {@link #counts} on. */
+    /** One mask per counter word, with each counter's guard bit: an extra top bit that its value never reaches. */
     final long[] guards;
 
-    /** For each action its word and its lowest bit among the counts; word -1 when no call of unknown outcome has it. */
+    /** The word that holds each action's counter, or -1 if no indeterminate call has that action. */
     final int[] countWord;
 
     final int[] countShift;
@@ -123,8 +125,9 @@ final class Layout {
     }
 
     /**
-     * True when whatever can follow the second configuration can follow the first: the same state and the same calls that change; every
-     * read done that the other has done; each overwrite free, or as in the other; no more calls of unknown outcome spent.
+     * Returns whether every continuation of the second configuration is also possible from the first. This holds if
+     * both have the same state and CHANGES bits, and the first has done all reads of the second, has each overwrite
+     * either free or as in the second, and has used no more indeterminate calls of any action.
      */
     boolean covers(long[] one, int a, long[] other, int b) {
         for (int i = 0; i < reads; i++) {

@@ -12,11 +12,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a history is linearizable: whether every call can be given one instant between its invocation and its completion such
- * that the calls, in the order of their instants, are legal for the model. A call that failed took no effect; a call whose outcome is unknown
- * ({@code info}, or never completed) took effect once, at any time after its invocation, or never. Each key is judged alone, several at a time.
+ * Checks linearizability: each call must appear to take effect at one instant between its invocation and its
+ * completion, in an order that is legal for the model. A failed call has no effect. An indeterminate call ({@code
+ * info},
+ * or never completed) takes effect once at any time after its invocation, or never. Keys are checked independently and
+ * in parallel.
  *
- * <p>Defaults: the model's own initial state, {@link NullRead#UNSET}. Immutable and thread-safe.
+ * <p>Defaults to the model's initial state and {@link NullRead#UNSET}. Immutable and thread-safe.
  *
  * <pre>{@code
  * Checker checker = Linearizable.of(Models.named("cas-register"));
@@ -34,12 +36,12 @@ public final class Linearizable implements Checker {
         this.nullRead = builder.nullRead;
     }
 
-    /** Against the model as it is. */
+    /** Returns a checker for the model with default options. */
     public static Linearizable of(Model model) {
         return builder(model).build();
     }
 
-    /** Against the model, with options. */
+    /** Returns a builder of a checker for the model. */
     public static Builder builder(Model model) {
         return new Builder(model);
     }
@@ -55,7 +57,7 @@ public final class Linearizable implements Checker {
         return new HistoryCheck(name(), history, model, initial, nullRead, meter).check(budget.threads());
     }
 
-    /** Options of the check. Not thread-safe. */
+    /** Configures a {@link Linearizable} checker. Not thread-safe. */
     public static final class Builder {
         private final Model model;
         private @Nullable Object initial;
@@ -65,22 +67,22 @@ public final class Linearizable implements Checker {
             this.model = Objects.requireNonNull(model, "model");
         }
 
-        /** The state of each key before its first call, as JSON has it; null for the model's own. */
+        /** Sets the initial state of every key as a JSON value. Null selects the model's default. */
         public Builder initial(@Nullable Object value) {
             this.initial = value;
             return this;
         }
 
-        /** What a completed read of null means; {@link NullRead#UNSET} unless set. */
+        /** Sets how an {@code ok} read of null is interpreted. Defaults to {@link NullRead#UNSET}. */
         public Builder nullRead(NullRead meaning) {
             this.nullRead = Objects.requireNonNull(meaning, "nullRead");
             return this;
         }
 
         /**
-         * The checker.
+         * Builds the checker.
          *
-         * @throws NotInModelException when the initial value is no state of the model
+         * @throws NotInModelException if the initial value is not a state of the model
          */
         public Linearizable build() {
             return new Linearizable(this);

@@ -14,9 +14,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** {@link PlainSearch} once more, remembering the way: the orders in which a few calls can have taken effect, and the states they lead to. */
+/**
+ * A variant of {@link PlainSearch} that records its paths. Lists the possible linearization orders of a few calls and
+ * the states they lead to, for use as evidence.
+ */
 final class Orders {
-    /** A configuration, the last call that took effect, and how the one before was reached. */
+    /** A search node: a configuration, its parent node, and the call that was applied to the parent. */
     record Node(
             PlainSearch.Configuration configuration,
             @Nullable Node before,
@@ -24,7 +27,7 @@ final class Orders {
 
     private Orders() {}
 
-    /** The states that this call can have found at any time between its invocation and its return, whatever it answered. */
+    /** Returns the states that the target call could have observed while it was pending, ignoring its response. */
     static Set<Object> found(Calls calls, int target, Object initial, BudgetMeter meter) {
         Map<Integer, Action> watched = new HashMap<>();
         for (int call = 0; call < calls.size(); call++) {
@@ -45,10 +48,10 @@ final class Orders {
         return states;
     }
 
-    /** A state, and the one that the watched call found. */
+    /** A model state paired with the state that the target call observed, or null if it has not taken effect yet. */
     private record Watched(Object state, @Nullable Object found) {}
 
-    /** A call beside the watched one. */
+    /** Applies the action of a call other than the target to a {@link Watched} state. */
     private record Beside(Action action) implements Action {
         @Override
         public List<Object> after(Object state) {
@@ -59,7 +62,7 @@ final class Orders {
         }
     }
 
-    /** What is possible when this call returns. */
+    /** Returns the nodes that are reachable when the {@code failing} call returns. */
     static List<Node> until(Calls calls, int failing, Object initial, BudgetMeter meter) {
         List<Node> nodes = List.of(new Node(new PlainSearch.Configuration(initial, new BitSet()), null, -1));
         BitSet open = new BitSet();
@@ -119,7 +122,7 @@ final class Orders {
             done.clear(call);
             PlainSearch.Configuration configuration = new PlainSearch.Configuration(node.configuration.state(), done);
             if (seen.add(configuration)) {
-                // The step keeps its call and its state; the bit of a call that has returned is of no use any more.
+                // Clear the bit of the completed call, but keep the node's path and state.
                 kept.add(new Node(configuration, node.before, node.call));
             }
         }

@@ -11,17 +11,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Just-in-time linearization (Lowe, <i>Testing for linearizability</i>, CCPE 29(4), 2017, section 4) as it stands in the paper: walk through
- * the events, keep every configuration that is possible so far (a state, and which of the open calls have taken effect), and let calls take
- * effect only when one returns. Kept simple on purpose: it confirms shrunk histories, and tests compare the fast search with it.
+ * A direct implementation of just-in-time linearization (Lowe, <i>Testing for linearizability</i>, CCPE 29(4), 2017,
+ * section 4). Walks through the events, tracks every possible configuration, and applies pending calls only when one of
+ * them returns.
+ *
+ * <p>Deliberately unoptimized: it confirms shrunk counterexamples and is the reference for {@link Search} in tests.
  */
 final class PlainSearch {
-    /** A state, and the open calls that have taken effect. */
+    /** A model state and the pending calls that have taken effect. */
     record Configuration(Object state, BitSet done) {}
 
     private PlainSearch() {}
 
-    /** Whether there is a linearization, and how far one gets. */
+    /** Searches for a linearization. An invalid result identifies the completion at which the search failed. */
     static SearchResult run(Calls calls, Object initial, BudgetMeter meter) {
         Set<Configuration> configurations = new HashSet<>();
         configurations.add(new Configuration(initial, new BitSet()));
@@ -69,7 +71,7 @@ final class PlainSearch {
         return next;
     }
 
-    /** Every configuration one call away. */
+    /** Returns the configurations that result from applying one more pending call. */
     static List<Configuration> followers(Calls calls, Configuration configuration, BitSet open) {
         List<Configuration> followers = new ArrayList<>();
         for (int call = open.nextSetBit(0); call >= 0; call = open.nextSetBit(call + 1)) {

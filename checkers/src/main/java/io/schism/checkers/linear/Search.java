@@ -10,26 +10,31 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Just-in-time linearization (Lowe, <i>Testing for linearizability</i>, CCPE 29(4), 2017, section 4) over a small set of configurations. As in
- * {@link PlainSearch} calls take effect only when one returns, which then must have taken effect. What is different:
+ * Just-in-time linearization (Lowe, <i>Testing for linearizability</i>, CCPE 29(4), 2017, section 4), optimized to keep
+ * the set of configurations small. As in {@link PlainSearch}, pending calls are applied only when a call returns, and
+ * the returning call must have taken effect by then. The optimizations are:
  *
  * <ol>
- *   <li><b>Reads at once.</b> An open call that never changes the state takes effect as soon as it can: in any continuation its later step can be
- *       moved here.
- *   <li><b>Equal calls by deadline.</b> Of open calls with equal actions the one that returns first takes effect first: where a linearization
- *       has them the other way round, exchange them; the earlier place is after both invocations, the later before both returns. Calls of
- *       unknown outcome return never; of equal ones only the number that took effect matters.
- *   <li><b>Unseen overwrites.</b> When an overwrite takes effect, each other open overwrite may have taken effect just before it, and nobody
- *       saw. Instead of one configuration for each choice the call is marked <em>free</em>: it may return without more ado, and it may still
- *       take effect later, where it is seen. The same holds for an overwrite that writes what is there already.
- *   <li><b>Covering.</b> Of two configurations the one that can do all that the other can is enough ({@link Layout#covers}).
- *   <li><b>Fruitless steps.</b> An overwrite, or a call of unknown outcome, after which no read takes effect at once is followed by something
- *       other than an overwrite; else it was unseen, and the same is reached without it, from a configuration that covers this one.
- *   <li><b>Looking ahead.</b> Where values only grow, an order that a read to come rules out is dropped at once ({@link AppendLookahead}).
+ *   <li><b>Eager reads.</b> A pending call that never changes the state is applied as soon as it is legal. Any
+ *       continuation that applies it later stays legal if it is moved to this point.
+ *   <li><b>Equal calls in completion order.</b> Among pending calls with equal actions, the one that returns first is
+ *       applied first. A linearization with the opposite order stays valid if the two are swapped, because the earlier
+ *       point follows both invocations and the later point precedes both completions. Indeterminate calls never return,
+ *       so only the number of equal ones that have been applied matters.
+ *   <li><b>Unobserved overwrites.</b> When an overwrite is applied, any other pending overwrite may have taken effect
+ *       unobserved just before it. Instead of branching, the search marks such a call as <em>free</em>: it may return
+ *       without being applied, or be applied later. An overwrite that writes the current value is also free.
+ *   <li><b>Covering.</b> A configuration is dropped if another allows all of its continuations ({@link Layout#covers}).
+ *   <li><b>Unobserved steps.</b> If an overwrite or an indeterminate call enables no eager read, it is not followed
+ *       directly by an overwrite. Its effect would never be observed, and omitting it leads to a configuration that
+ *       covers the result.
+ *   <li><b>Lookahead.</b> With appends, an order that an upcoming read rules out is dropped immediately
+ *       ({@link AppendLookahead}).
  * </ol>
  *
- * Each of these keeps this invariant: when the history is linearizable, some configuration of the set can be continued to its end. And each
- * configuration stands only for prefixes of linearizations, so that the set is empty as soon as there is none.
+ * <p>Every optimization preserves two invariants. If the history is linearizable, some configuration in the set can be
+ * extended to the end of the history. Every configuration represents only prefixes of linearizations, so the set
+ * becomes empty as soon as no linearization exists.
  */
 final class Search {
     private final Calls calls;
@@ -39,23 +44,23 @@ final class Search {
     private final Transitions transitions;
     private final Effect[] effects;
 
-    // Open calls of known outcome: reads, and the others by the time of their return.
+    // Pending ok calls. Reads are unordered; all other calls are sorted by completion.
     private int[] openReads = new int[16];
     private int openReadCount;
     private int[] pending = new int[16];
     private int pendingCount;
     private final long[] openOverwrites;
 
-    // Calls of unknown outcome: how many were invoked of each action, and the actions that have any.
+    // Indeterminate calls: the number invoked so far per action, and the actions for which that number is not zero.
     private final int[] available;
     private int[] unknown = new int[16];
     private int unknownCount;
 
-    // Calls invoked since the last return, which the configurations do not know yet.
+    // Calls invoked since the last completion, which the configurations do not reflect yet.
     private int[] fresh = new int[16];
     private int freshCount;
 
-    // What takes effect at once in a state: bits of reads, and of overwrites that write what is there.
+    // Cached per state and event: the bits of pending reads that are legal, and of overwrites that change nothing.
     private long[] atOnce = new long[0];
     private int[] atOnceEvent = new int[0];
     private int eventNumber;
@@ -93,7 +98,7 @@ final class Search {
         current.add(scratch, false);
     }
 
-    /** Whether the calls have a linearization. */
+    /** Searches for a linearization of the calls. */
     static SearchResult run(Calls calls, Object initial, BudgetMeter meter) {
         Calls seen = UnseenCalls.only(calls);
         Search search = new Search(seen, initial, meter);
@@ -104,7 +109,10 @@ final class Search {
         return answer;
     }
 
-    /** Looking ahead, the search fails before the call does that it saw coming. Finds that one: the end of the shortest prefix that fails. */
+    /**
+     * Finds the end of the shortest invalid prefix by bisection. With lookahead, the search fails before it reaches the
+     * offending read.
+     */
     private static SearchResult firstFailing(
             Calls calls, Object initial, BudgetMeter meter, SearchResult early, int horizon) {
         int[] returns = IntStream.range(0, calls.size())
@@ -116,7 +124,8 @@ final class Search {
         int high = returns.length - 1;
         while (low < high) {
             int middle = (low + high) >>> 1;
-            // Only reads and appends look ahead, and an append is the same without its answer.
+            // Lookahead applies only to reads, writes and appends. Writes and appends do not depend on their responses,
+            // and upTo drops pending reads.
             Calls prefix = calls.upTo(returns[middle], invocation -> calls.actionOf(calls.invokedAt(invocation)));
             if (new Search(UnseenCalls.only(prefix), initial, meter).run().isInvalid()) {
                 high = middle;
@@ -180,7 +189,7 @@ final class Search {
         return count < list.length ? list : Arrays.copyOf(list, count * 2);
     }
 
-    /** Lets the calls invoked since the last return take effect where they change nothing. */
+    /** Applies the newly invoked calls in every configuration whose state they leave unchanged. */
     private void welcomeFresh() {
         if (freshCount == 0) {
             return;
@@ -202,7 +211,7 @@ final class Search {
         freshCount = 0;
     }
 
-    /** The word of the bit that says that the call took effect, or (overwrites alone) that it may have, unseen. */
+    /** Returns the word that holds the call's bit. For an overwrite, {@code unseen} selects free instead of used. */
     private int wordOf(int call, boolean unseen) {
         int word = layout.slot[call] >> 6;
         return switch (effects[calls.action(call)]) {
@@ -252,7 +261,7 @@ final class Search {
         close(call);
     }
 
-    /** The states in which the last call to return did not fit. */
+    /** Returns the states in which the most recently completed call could not be applied. */
     private List<Object> lastStates() {
         return IntStream.range(0, work.size())
                 .map(place -> (int) work.words()[work.offset(place)])
@@ -292,11 +301,11 @@ final class Search {
         if (effects[calls.action(call)] == Effect.OVERWRITES) {
             openOverwrites[layout.slot[call] >> 6] &= ~(1L << layout.slot[call]);
         }
-        // Pending calls stand in the order of their return.
+        // Pending calls are sorted by completion, so the completed call is the first.
         System.arraycopy(pending, 1, pending, 0, --pendingCount);
     }
 
-    /** All that one more call can make of {@code base}, in which the returning call has not taken effect for certain. */
+    /** Generates the successors of {@code base}, a configuration in which the returning call is not yet applied. */
     private void expand(int doneWord, int freeWord, long bit, boolean fruitless) {
         if (freeWord != doneWord && (base[freeWord] & bit) != 0) {
             restore();
@@ -366,7 +375,7 @@ final class Search {
         return (count & ((1L << layout.countWidth[action]) - 1)) >= available[action];
     }
 
-    /** Whether some open overwrite other than this call is neither used nor free in {@code base}. */
+    /** Returns whether a pending overwrite other than this call is neither used nor free in {@code base}. */
     private boolean frees(int call) {
         int span = openOverwrites.length;
         for (int i = 0; i < span; i++) {
@@ -381,7 +390,7 @@ final class Search {
         return false;
     }
 
-    /** Puts {@code scratch} into the state; true when a read took effect there at once. */
+    /** Moves {@code scratch} to the given state and applies eager reads. Returns whether there were any. */
     private boolean enter(int state, boolean overwritten) {
         scratch[0] = state;
         int span = openOverwrites.length;
@@ -399,7 +408,7 @@ final class Search {
         return fruit;
     }
 
-    /** Where in {@link #atOnce} the bits of calls stand that take effect in this state without a change of it. */
+    /** Returns the offset in {@link #atOnce} of the bits of the pending calls that leave this state unchanged. */
     private int atOnce(int state) {
         int width = layout.free - layout.reads;
         if (state >= atOnceEvent.length) {
@@ -429,13 +438,16 @@ final class Search {
         }
     }
 
-    /** A call that changes the state elsewhere is not taken at once where it does not: it may have to wait for that. */
+    /**
+     * Returns whether the call can be applied eagerly in this state. A CHANGES call never can, even if it is a no-op
+     * here, because its effect may be needed in a later state.
+     */
     private boolean atOnceIn(int state, int call) {
         int action = calls.action(call);
         return effects[action] != Effect.CHANGES && next(state, action) == state;
     }
 
-    /** The state after the action, as {@link Transitions#next} has it. */
+    /** Returns the state after the action, encoded as in {@link Transitions#next}. */
     private int next(int state, int action) {
         if (state != lost) {
             return transitions.next(state, action);
@@ -447,7 +459,10 @@ final class Search {
         };
     }
 
-    /** Whether some read that is still to come cannot be reached from {@code scratch}; forgets a value that none can see. */
+    /**
+     * Returns whether an upcoming read is impossible from {@code scratch}. As a side effect, replaces a value that no
+     * read can observe with {@link AppendLookahead#LOST}.
+     */
     private boolean leadsNowhere(AppendLookahead ahead) {
         Object state = transitions.state((int) scratch[0]);
         int i = 0;
@@ -493,7 +508,7 @@ final class Search {
                 && (scratch[wordOf(call, false)] & (1L << layout.slot[call])) == 0;
     }
 
-    /** Whether no read can see the value before some write must have taken effect. */
+    /** Returns whether a pending write must replace the value before any read can observe it. */
     private boolean isLost(AppendLookahead ahead, Object state) {
         int deadline = Calls.NEVER;
         for (int i = 0; i < pendingCount; i++) {
@@ -520,7 +535,7 @@ final class Search {
         return true;
     }
 
-    /** Puts {@code scratch} where it belongs: done with the returning call, or to be expanded further. */
+    /** Adds {@code scratch} to the next set if the returning call has been applied, or else queues it for expansion. */
     private void settle(int doneWord, long bit, boolean fruitless) {
         if (lookahead != null && leadsNowhere(lookahead)) {
             return;

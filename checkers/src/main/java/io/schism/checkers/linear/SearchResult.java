@@ -6,29 +6,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a search found for one key.
+ * The result of a linearizability search on one key.
  *
- * @param verdict valid or invalid; a search that cannot tell throws
- * @param failing position in the history of the return that left no explanation, when the search knows it; -1 otherwise
- * @param core positions of the invocations of some calls which, with all that they need, are invalid already; null when it is not known
- * @param states states that were possible just before the failing return, when the search knows them; at most {@link #STATES}
- * @param configurations how many configurations were looked at
+ * @param verdict valid or invalid; a search that cannot decide throws instead
+ * @param failing the history index of the completion at which the search failed, or -1 if unknown
+ * @param core the invocation indexes of calls that, together with their dependencies, are already invalid; null if
+ *     unknown
+ * @param states up to {@link #STATES} states that were possible just before the failing completion, if known
+ * @param configurations the number of configurations explored
  */
 record SearchResult(
         Verdict verdict, int failing, @Nullable List<Integer> core, List<Object> states, long configurations) {
-    /** How many states are kept for the evidence. */
+    /** The maximum number of states kept as evidence. */
     static final int STATES = 16;
 
     static SearchResult valid(long configurations) {
         return new SearchResult(Verdict.VALID, -1, null, List.of(), configurations);
     }
 
-    /** Invalid, as seen when the call returned whose completion has this position. */
+    /** Returns an invalid result for a search that failed at the completion with the given history index. */
     static SearchResult invalid(int failing, List<Object> states, long configurations) {
         return new SearchResult(Verdict.INVALID, failing, null, states, configurations);
     }
 
-    /** Invalid because of these calls. */
+    /** Returns an invalid result that is caused by the given calls. */
     static SearchResult invalidBecauseOf(Calls calls, int... core) {
         List<Integer> positions =
                 Arrays.stream(core).mapToObj(call -> calls.invoked(call)).toList();

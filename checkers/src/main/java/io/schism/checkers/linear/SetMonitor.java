@@ -14,17 +14,21 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sets. Without reads of the whole set the elements are independent, and each is judged alone (Abdulla et al., PLDI 2025, on sets; here the
- * search on a set of one element, which knows calls of unknown outcome and elements that come and go).
+ * Checks sets. If no call reads the whole set, the elements are independent and each is checked separately (Abdulla et
+ * al., PLDI 2025, on sets). The general search checks each element, because it handles indeterminate calls and repeated
+ * adds and removes.
  *
- * <p>With reads of the whole set and no removal the time is O(n log n) in the length of the history with its reads. A set only grows, so the
- * answers must form a chain of ever larger sets, and give each call a <em>level</em>: a read of the k-th set stands on level 2k, and the
- * adds of an element that is in the k-th set but not in the one before (or in none: behind the last) stand on level 2k-1 or above, one of
- * them exactly there. A linearization is an order with levels that never fall, and among calls of one level every order will do. So there is one
- * exactly when no call of a higher level returned before one of a lower level was invoked. Of several adds of one element the first
- * invoked takes the level, as it has the best chance; each of the others is raised to the highest level that returned before its
- * invocation, which is the least it can stand on. Adds of unknown outcome that nobody has seen are left out ({@link UnseenCalls}); of an element that
- * was seen they take part only when they are the first invoked, and return never.
+ * <p>A grow-only set with whole-set reads is checked in O(n log n) time, where n includes the elements of all reads.
+ * The reads must form a chain under inclusion, which assigns each call a <em>level</em>. A read of the k-th set has
+ * level 2k. The adds of an element that first appears in the k-th set have level 2k-1 or higher, and one of them
+ * exactly 2k-1; elements that are never read come after the last set. A linearization is an order in which levels never
+ * decrease, and calls of the same level can be in any order. One exists if and only if no call returned before a call
+ * of a lower level was invoked.
+ *
+ * <p>If an element is added more than once, the add that was invoked first gets the element's level, because it is the
+ * least constrained. Every other add is raised to the highest level that completed before its invocation, which is the
+ * lowest level it can have. Unobserved indeterminate adds are dropped ({@link UnseenCalls}). An indeterminate add of an
+ * observed element counts only if it was invoked first, and is treated as never returning.
  */
 final class SetMonitor {
     private final Calls calls;
@@ -35,7 +39,7 @@ final class SetMonitor {
         this.level = new int[calls.size()];
     }
 
-    /** The answer, or null where only the search can tell. */
+    /** Returns the result, or null if this algorithm does not apply and the general search must decide. */
     static @Nullable SearchResult check(Calls all, Object initial, BudgetMeter meter) {
         boolean reads = false;
         boolean others = false;
@@ -65,7 +69,7 @@ final class SetMonitor {
             SearchResult answer = Search.run(all.restricted(one.getValue()).compacted(), start, meter);
             looked += answer.configurations();
             if (answer.isInvalid()) {
-                // Another element may have failed before.
+                // Report a core rather than a failing index, because another element may have failed earlier.
                 return SearchResult.invalidBecauseOf(all, all.returnedAt(answer.failing()));
             }
         }
@@ -109,7 +113,7 @@ final class SetMonitor {
         return ((SetAction.ReadAll) calls.actionOf(call)).elements();
     }
 
-    /** Gives the adds their levels and looks for a call above another one that came after it. */
+    /** Assigns levels to the adds and returns the calls involved in a violation, or null if there is none. */
     private int @Nullable [] place(Map<Object, Integer> seenFrom, int top, Integer[] reads) {
         Map<Object, Integer> adders = new HashMap<>();
         BitSet again = new BitSet();

@@ -13,12 +13,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Picks a few of a key's calls that show why one of them cannot be explained. What is picked stands as it was recorded, and fails by itself,
- * at the same call. So that it tells the truth about the whole history, it also keeps the calls that decide ({@link Grounds}) and, where
- * that takes few more, those that lead to the very states that the failing one can have found.
+ * Reduces the calls on a key to a small counterexample. The selected calls are unmodified and fail on their own at the
+ * same call, the <em>target</em>. To stay representative of the whole history, the selection includes the deciding
+ * calls ({@link Grounds}). If few extra calls are needed, it also reproduces the exact states that the target could
+ * have observed.
  *
- * <p>Tries the last calls before the failing one, more and more of them, then leaves out what it can, in ever smaller chunks (after Zeller and
- * Hildebrandt, <i>Simplifying and isolating failure-inducing input</i>, IEEE TSE 28(2), 2002). Deterministic but for the time budget.
+ * <p>Tries increasingly long suffixes that end at the target, then removes calls in decreasing chunks (after Zeller and
+ * Hildebrandt, <i>Simplifying and isolating failure-inducing input</i>, IEEE TSE 28(2), 2002). Deterministic unless the
+ * time budget runs out.
  */
 final class Shrinker {
     private static final int MOST_STATES = 16;
@@ -30,7 +32,7 @@ final class Shrinker {
     private static final long STEPS_A_TRY = 2_000;
     private static final long STEPS_FOR_STATES = 50_000;
 
-    /** Calls looked at in all tries together; about a second. */
+    /** The maximum number of calls examined across all attempts, which takes about one second. */
     private static final long MOST_WORK = 3_000_000;
 
     private final Calls all;
@@ -42,10 +44,10 @@ final class Shrinker {
     private long work;
 
     /**
-     * Of what had happened by then.
+     * Creates a shrinker for an invalid prefix of a history.
      *
-     * @param calls the calls up to the completion that cannot be explained ({@link Calls#upTo})
-     * @param failing the position of that completion
+     * @param calls the calls up to the failing completion ({@link Calls#upTo})
+     * @param failing the history index of that completion
      */
     Shrinker(Calls calls, int failing, Object initial, BudgetMeter meter) {
         this.all = UnseenCalls.only(calls).compacted();
@@ -57,18 +59,19 @@ final class Shrinker {
     }
 
     /**
-     * The calls that were picked.
+     * A shrunk counterexample.
      *
-     * @param states all states that the failing call can have found, in the whole history; empty when they are too many, or are not known
-     * @param unseen calls without an answer by then that nobody can have seen; others are possible if these took effect
+     * @param states all states that the target could have observed in the whole history; empty if unknown or too many
+     * @param unseen the number of unobserved indeterminate calls that were dropped; other states are possible if they
+     *     took effect
      */
     record Shrunk(Calls calls, Set<Object> states, int unseen) {}
 
     /**
-     * Picks the calls.
+     * Selects the calls of the counterexample.
      *
-     * @param grounds what decides, and must stay
-     * @param core positions of some invocations that are known to contradict each other
+     * @param grounds the reason for the violation, whose deciding calls are always kept
+     * @param core the invocation indexes of calls that are known to conflict
      */
     Shrunk shrink(Grounds grounds, Collection<Integer> core) {
         BitSet must = at(grounds.deciding());
@@ -95,13 +98,13 @@ final class Shrinker {
                 }
             }
         } catch (SpentException e) {
-            states = Set.of(); // What was found so far fails as well, and is only larger than it need be.
+            states = Set.of(); // The current selection is still a counterexample, just not minimal.
         }
         if (grounds.sentence() == null && !states.isEmpty()) {
             return shrunk(fewer(whole, must, states), states);
         }
         if (grounds.sentence() == null && whole.cardinality() <= MOST_WITHOUT_STATES) {
-            // Nothing else says why, so all that changes the state stays.
+            // Without a reason or a list of states, the reader needs every call that changes the state.
             whole.stream()
                     .filter(call -> all.actionOf(call).effect() != Effect.READS)
                     .forEach(must::set);
@@ -124,7 +127,10 @@ final class Shrinker {
         return calls;
     }
 
-    /** These calls, mended until all but the target can be explained: what is missing is added, what lacks its beginning goes. Null when that fails. */
+    /**
+     * Repairs a selection until the target is the first call to fail. Adds the write that an earlier failing call
+     * depends on, or drops that call if there is none. Returns null if the selection cannot be repaired.
+     */
     private @Nullable BitSet explainedUpToTarget(BitSet some, BitSet must) {
         BitSet kept = (BitSet) some.clone();
         BitSet dropped = new BitSet();
@@ -150,7 +156,7 @@ final class Shrinker {
         return null;
     }
 
-    /** The call that returns when nothing is possible any more; negative when all can be explained, or when that is too hard to tell. */
+    /** Returns the first call at which the selection fails, or -1 if it is linearizable or exceeds the step limit. */
     private int firstUnexplained(BitSet kept) {
         int size = kept.cardinality();
         spend(size);
@@ -164,7 +170,7 @@ final class Shrinker {
         }
     }
 
-    /** The last call that offers what this one needs and that is neither kept nor dropped; negative when there is none. */
+    /** Returns the last call that offers a value this call needs and is neither kept nor dropped, or -1. */
     private int lastOffer(int call, BitSet kept, BitSet dropped) {
         List<Object> needs = all.actionOf(call).needs();
         for (int other = all.size() - 1; needs != null && other >= 0; other--) {
@@ -178,7 +184,10 @@ final class Shrinker {
         return -1;
     }
 
-    /** The states that these calls lead to, if exactly these were possible in the whole history too; else empty. */
+    /**
+     * Returns the states that the target could observe in the selection if they match the whole history exactly, and
+     * otherwise an empty set.
+     */
     private Set<Object> everyState(BitSet kept) {
         try {
             Set<Object> states = states(kept);
@@ -197,7 +206,10 @@ final class Shrinker {
         return Orders.found(some, some.returnedAt(failing), initial, meter.withSteps(STEPS_A_TRY));
     }
 
-    /** Asks the quick search: a read in the place of the target fits each of these states, and none fits any other. */
+    /**
+     * Returns whether the target could observe exactly these states in the whole history, by replacing it with probe
+     * reads.
+     */
     private boolean onlyPossible(Set<Object> states) {
         return !possible(new Probe(states, false))
                 && states.stream().allMatch(state -> possible(new Probe(Set.of(state), true)));
@@ -208,7 +220,7 @@ final class Shrinker {
         return !Search.run(probed, initial, meter.withSteps(STEPS_FOR_STATES)).isInvalid();
     }
 
-    /** Reads a state that is among these, or one that is not. */
+    /** A read that is legal in the given states if {@code among} is true, and in all other states otherwise. */
     private record Probe(Set<Object> states, boolean among) implements Action {
         @Override
         public List<Object> after(Object state) {
@@ -221,7 +233,10 @@ final class Shrinker {
         }
     }
 
-    /** Leaves out whatever can be while the target still fails first and, unless they are empty, the same states are possible. */
+    /**
+     * Removes as many calls as possible while the target still fails first and, unless {@code states} is empty, can
+     * observe the same states.
+     */
     private BitSet fewer(BitSet start, BitSet must, Set<Object> states) {
         BitSet kept = start;
         work = 0;
@@ -253,11 +268,14 @@ final class Shrinker {
                 chunk = Math.max(1, chunk / 2);
             }
         } catch (SpentException e) {
-            return kept; // Fails as well, and is only larger than it need be.
+            return kept; // Still a counterexample, just not minimal.
         }
     }
 
-    /** Calls that belong together, as acquire and release do, can often go only together. */
+    /**
+     * Tries to remove the call's whole group, because calls such as acquire and release can only be removed together.
+     * Returns null if the rest is not a counterexample.
+     */
     private @Nullable BitSet withoutGroup(int call, BitSet kept, BitSet must, Set<Object> states) {
         Object group = all.actionOf(call).group();
         if (group == null) {
@@ -285,7 +303,7 @@ final class Shrinker {
         meter.checkTime();
         work += calls;
         if (work > MOST_WORK) {
-            throw new SpentException("enough was tried");
+            throw new SpentException("shrinking exceeded its work limit");
         }
     }
 }

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A model as a table on small integers: states are numbered as they are met, actions as {@link Calls} numbers them, and each step is asked of
- * the model once. Not thread-safe.
+ * A memoized transition table of a model. States get ids as they are discovered, actions use the ids from
+ * {@link Calls}, and each transition is computed once. Not thread-safe.
  */
 final class Transitions {
-    /** SearchResult of {@link #next}: the action is impossible in that state. */
+    /** Returned by {@link #next} if the action is illegal in the state. */
     static final int IMPOSSIBLE = -1;
 
     private static final int NOT_ASKED = Integer.MIN_VALUE;
@@ -26,7 +26,7 @@ final class Transitions {
     private final List<Object> states = new ArrayList<>();
     private final List<int[]> choices = new ArrayList<>();
 
-    // With few actions a row for each state; with many, where rows would be nearly empty, one hash table.
+    // With few actions, each state has a dense row. With many, rows would be sparse, so one hash table is used.
     private final boolean rowed;
     private int[][] rows = new int[16][];
     private long[] keys = new long[0];
@@ -44,7 +44,7 @@ final class Transitions {
         }
     }
 
-    /** The number of a state. */
+    /** Returns the id of a state, assigning one if the state is new. */
     int number(Object state) {
         Integer known = numbers.putIfAbsent(state, states.size());
         if (known != null) {
@@ -55,17 +55,20 @@ final class Transitions {
         return states.size() - 1;
     }
 
-    /** The state of a number. */
+    /** Returns the state with the given id. */
     Object state(int number) {
         return states.get(number);
     }
 
-    /** How many states were met. */
+    /** Returns the number of states discovered so far. */
     int size() {
         return states.size();
     }
 
-    /** The state after the action: its number; or {@link #IMPOSSIBLE}; or, where several can follow, a code below that for {@link #choices}. */
+    /**
+     * Returns the id of the state after the action, or {@link #IMPOSSIBLE}. If several states can follow, returns a
+     * code below {@code IMPOSSIBLE} to pass to {@link #choices}.
+     */
     int next(int state, int action) {
         if (rowed) {
             if (state >= rows.length) {
@@ -94,7 +97,7 @@ final class Transitions {
         return next;
     }
 
-    /** The states that a code below {@link #IMPOSSIBLE} stands for. */
+    /** Returns the state ids for a code below {@link #IMPOSSIBLE}. */
     int[] choices(int code) {
         return choices.get(-2 - code);
     }

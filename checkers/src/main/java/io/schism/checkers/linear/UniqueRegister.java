@@ -11,23 +11,30 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Registers to which no value is written twice, in time O(n log n). After Gibbons and Korach, <i>Testing shared memories</i>, SIAM J. Comput.
- * 26(4), 1997, section 4 (read mapping known; chains of read-modify-writes), with calls of unknown outcome added.
+ * Checks a register with unique written values in O(n log n) time. Follows Gibbons and Korach, <i>Testing shared
+ * memories</i>, SIAM J. Comput. 26(4), 1997, section 4 (known read mapping, chains of read-modify-writes), extended to
+ * indeterminate calls.
  *
- * <p><b>Unknown outcomes.</b> What nobody can have seen is left out first ({@link UnseenCalls}). As each value has one writer, a call of unknown
- * outcome that is still there wrote a value that was seen, so it took effect; it just returns never.
+ * <p><b>Indeterminate calls.</b> Unobserved calls are dropped first ({@link UnseenCalls}). Each value has one writer,
+ * so every remaining indeterminate call wrote an observed value and therefore took effect. It is treated as never
+ * returning.
  *
- * <p><b>Blocks.</b> A value is held from its write on, during its reads, until the next write. If a compare-and-set replaced it, that call
- * and the value it wrote follow directly. So the calls fall into blocks, each begun by a write (or by the initial value) and followed through
- * compare-and-sets; a linearization is an order of whole blocks, and within a block the order is fixed, but for reads of one value. A value read
- * but never written, two compare-and-sets of one value, and a ring of them that no write begins are contradictions.
+ * <p><b>Blocks.</b> The register holds a value from its write, through its reads, until the next write. If a
+ * compare-and-set replaces the value, that call and its new value follow immediately. The calls thus form blocks, each
+ * starting with a write (or the initial value) and continuing through compare-and-sets. A linearization is an order of
+ * whole blocks, and the order within a block is fixed except among reads of the same value. Three cases are immediate
+ * violations: a read of a value that was never written, two compare-and-sets from the same value, and a cycle of
+ * compare-and-sets.
  *
- * <p><b>Order of blocks.</b> Let f(A) be the earliest return in block A and s(A) the latest invocation. A must precede B exactly when some call
- * of A returned before some call of B was invoked: f(A) &lt; s(B). Claim: there is an order exactly when no two blocks must each precede the
- * other. Call A forward when f(A) &lt; s(A), else backward. By the condition the open intervals (f, s) of forward blocks are disjoint, and the
- * interval [s, f] of a backward block lies in no (f, s) of a forward one, so it has a point outside all of them. Sort forward blocks by their
- * interval and backward ones by such a point. If X comes before Y then s(X) &lt;= f(Y): the end of X's interval, or its point, which is at or after
- * s(X), is not after the start of Y's interval, or its point, which is at or before f(Y). So Y need not precede X.
+ * <p><b>Order of blocks.</b> Let f(A) be the earliest completion in block A, and s(A) the latest invocation. A must
+ * precede B if and only if some call of A returned before some call of B was invoked, that is, f(A) &lt; s(B). Claim:
+ * an order exists if and only if no two blocks must each precede the other.
+ *
+ * <p>Proof: call A <em>forward</em> if f(A) &lt; s(A), and <em>backward</em> otherwise. By the condition, the open
+ * intervals (f, s) of forward blocks are disjoint, and the interval [s, f] of a backward block lies inside none of
+ * them, so it has a point outside all of them. Sort forward blocks by their interval and backward blocks by such a
+ * point. If X sorts before Y, then s(X) &lt;= f(Y): X's interval ends, or its point lies, at or after s(X), and Y's
+ * interval starts, or its point lies, at or before f(Y). So Y need not precede X.
  */
 final class UniqueRegister {
     private static final int NONE = -1;
@@ -37,13 +44,13 @@ final class UniqueRegister {
     private final int[] written;
     private final int initial;
 
-    // For each value: the call that wrote it, the one that replaced it by compare-and-set, its reads as a linked list.
+    // Per value: the call that wrote it, the compare-and-set that replaced it, and a linked list of its reads.
     private final int[] writer;
     private final int[] replacer;
     private final int[] firstRead;
     private final int[] nextRead;
 
-    // For each block: earliest return and latest invocation, and the calls they belong to.
+    // Per block: the earliest completion, the latest invocation, and the calls that they belong to.
     private int blocks;
     private final int[] earliest;
     private final int[] latest;
@@ -71,7 +78,7 @@ final class UniqueRegister {
         return array;
     }
 
-    /** The answer, or null when some value may have been written twice or the calls are none of a register. */
+    /** Returns the result, or null if a value may have been written twice or a call is not a read, write or cas. */
     static @Nullable SearchResult check(Calls all, Object initial) {
         if (!(initial instanceof Optional<?> start)) {
             return null;
@@ -164,7 +171,7 @@ final class UniqueRegister {
         return null;
     }
 
-    /** Makes the blocks; the calls of a contradiction within one, or null. */
+    /** Builds the blocks. Returns the calls involved in a violation within a block, or null if there is none. */
     private int @Nullable [] chains() {
         int inBlocks = 0;
         for (int value = 0; value < writer.length; value++) {
@@ -223,12 +230,12 @@ final class UniqueRegister {
         }
     }
 
-    /** The compare-and-sets of a ring. One exists: some writer belongs to no chain that a write begins. */
+    /** Returns a cycle of compare-and-sets. One must exist, because some writer belongs to no block. */
     private int[] ring() {
         int[] mark = new int[writer.length];
         for (int value = 0; value < writer.length; value++) {
             int held = value;
-            // Back through what was replaced: to the write that begins the chain, or round.
+            // Follow the replaced values backwards until a plain write or a cycle is reached.
             while (held != initial && mark[held] == 0 && writer[held] != NONE) {
                 mark[held] = value + 1;
                 int before = read[calls.action(writer[held])];
@@ -241,7 +248,7 @@ final class UniqueRegister {
                 held = before;
             }
         }
-        throw new IllegalStateException("a chain that nothing begins has no ring");
+        throw new IllegalStateException("a compare-and-set belongs to neither a block nor a cycle");
     }
 
     private int[] ringFrom(int value) {
@@ -255,7 +262,7 @@ final class UniqueRegister {
         return Arrays.copyOf(ring, length);
     }
 
-    /** The calls of two blocks that must each precede the other, or null. */
+    /** Returns the calls of two blocks that must each precede the other, or null if there are none. */
     private int @Nullable [] order() {
         long[] forward = new long[blocks];
         int count = 0;

@@ -10,23 +10,26 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Finds the calls of unknown outcome that nobody can have seen, so that they may be left out.
+ * Drops indeterminate calls whose effect no other call can have observed.
  *
- * <p>Call a call <em>needed</em> when its outcome is known, or when some needed call that returns after its invocation {@linkplain
- * Action#needs needs} what it {@linkplain Action#offers offers}. Let U be the calls of unknown outcome that are not needed, all of them
- * {@linkplain Action#omissible omissible}. <b>The history is linearizable exactly when it is without U.</b> Without U it is a linearization
- * of the whole in which no call of U took effect. The other way round take a linearization of the whole and the last call u of U in it. A call
- * after u that needs what u offers would return after u was invoked; were it needed, so were u; and there is no other call of U behind u. So
- * no call after u needs what it offers, and by the promise of {@code omissible} the sequence is legal without u. Repeat until no call of U
- * is left; real-time order is untouched, since calls were only taken away.
+ * <p>A call is <em>needed</em> if it completed with {@code ok}, or if a needed call that returns after its invocation
+ * {@linkplain Action#needs needs} a value that it {@linkplain Action#offers offers}. Let U be the indeterminate calls
+ * that are {@linkplain Action#omissible omissible} and not needed. <b>The history is linearizable if and only if it is
+ * linearizable without U.</b>
  *
- * <p>Calls of unknown outcome that nobody can have seen but that are not omissible, such as a write that counts up a version, are replaced by
- * what they do {@linkplain Action#unseen unseen}, so that equal ones are one.
+ * <p>Proof: a linearization without U is also one of the whole history, in which no call of U took effect. Conversely,
+ * take a linearization of the whole history, and let u be its last call from U. A later call that needs what u offers
+ * returns after u was invoked. That call is not needed, or u would be needed too; and it is not in U, because u is the
+ * last. So no such call exists, and by the contract of {@code omissible} the sequence is legal without u. Repeat until
+ * no call of U is left. Removing calls does not affect real-time order.
+ *
+ * <p>An unobserved indeterminate call that is not omissible, such as a write that increments a version, is replaced by
+ * its {@linkplain Action#unseen anonymous form}, so that the search can treat such calls as equal.
  */
 final class UnseenCalls {
     private UnseenCalls() {}
 
-    /** The calls without those that nobody can have seen; the same object when there are none. */
+    /** Returns the calls without the unobserved indeterminate ones, or the same instance if nothing changes. */
     static Calls only(Calls calls) {
         int size = calls.size();
         BitSet dropped = new BitSet();
@@ -59,8 +62,7 @@ final class UnseenCalls {
     }
 
     private static Calls keepSeen(Calls calls, BitSet dropped, int[][] offers, int[][] needs, int tokens) {
-        // For each token the unknown calls that offer it, in order of invocation, and how many of them are kept
-        // already.
+        // Per token: the indeterminate calls that offer it, in invocation order, and how many of them are kept so far.
         int[][] offering = new int[tokens][];
         int[] counts = new int[tokens];
         dropped.stream().forEach(call -> {
@@ -101,7 +103,9 @@ final class UnseenCalls {
         return nameless(dropped.isEmpty() ? calls : calls.restricted(rest));
     }
 
-    /** Removes the names that no call needs. */
+    /**
+     * Replaces each indeterminate call whose values no call needs with its {@linkplain Action#unseen anonymous form}.
+     */
     private static Calls nameless(Calls calls) {
         Map<Object, Integer> needed = new HashMap<>();
         for (int call = 0; call < calls.size(); call++) {

@@ -1,6 +1,6 @@
 /**
- * Linearizability: {@link io.schism.checkers.linear.Linearizable} judges a history against a {@link io.schism.checkers.model.Model}, each
- * key alone.
+ * The linearizability checker. {@link io.schism.checkers.linear.Linearizable} checks each key of a history against a
+ * {@link io.schism.checkers.model.Model}.
  */
 @NullMarked
 package io.schism.checkers.linear;

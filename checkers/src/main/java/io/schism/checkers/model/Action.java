@@ -4,87 +4,100 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one call does to a state. Immutable, with {@code equals} and {@code hashCode} (a record has both). Only {@link #after} must be
- * written; the other methods are promises which let the checker be faster and the evidence smaller, and which must be true.
+ * The effect of one call on a model state. Implementations are immutable and define {@code equals} and
+ * {@code hashCode}, so records are a good fit.
+ *
+ * <p>Only {@link #after} is required. The other methods are optional hints that speed up the search and shrink the
+ * evidence. An incorrect hint can cause an incorrect verdict.
  */
 public interface Action {
     /**
-     * The states that can follow when the call takes effect in this state; empty when it cannot have taken effect here with the answer it
-     * gave. More than one only where the answer is unknown. Must be quick: a budget is honoured between two steps.
+     * Returns the possible states after this call takes effect in the given state. The list is empty if the call's
+     * response is illegal in that state, and has several entries only if the response is unknown. Must return quickly,
+     * because the budget is checked only between steps.
      */
     List<Object> after(Object state);
 
-    /** Why no state allows the answer, as half a sentence about the call: {@code "has 1 twice"}. Null when one may. */
+    /**
+     * Returns why the response is illegal in every state, or null if it may be legal. The text is a clause that follows
+     * "but" in the violation message, such as {@code "a set cannot contain 1 twice"}.
+     */
     default @Nullable String impossible() {
         return null;
     }
 
-    /** The kind of effect; {@link Effect#CHANGES}, which promises nothing, unless the action knows better. */
+    /** Returns the kind of effect. Defaults to {@link Effect#CHANGES}, which is always safe. */
     default Effect effect() {
         return Effect.CHANGES;
     }
 
     /**
-     * True when a linearizable history stays linearizable without this call, provided that no other call {@link #needs} what this one
-     * {@link #offers}. More exactly: whenever this call takes effect and no call before the next one that {@link Effect#OVERWRITES} needs
-     * what it offers, the same sequence of calls is legal without it.
+     * Returns whether this call can be removed from a linearizable history if no other call {@link #needs} what it
+     * {@link #offers}. Precisely: if no call between this one and the next {@link Effect#OVERWRITES} call needs what it
+     * offers, the same sequence must be legal without it.
      */
     default boolean omissible() {
         return effect() == Effect.READS;
     }
 
-    /** Names of what this call leaves for others to see, such as the value written. */
+    /** Returns tokens for what this call makes observable to other calls, such as the value written. */
     default List<Object> offers() {
         return List.of();
     }
 
     /**
-     * False only when this call can never happen any more from this state, whatever other calls happen before it: a version that is
-     * behind, say.
+     * Returns false only if this call is illegal in the given state and in every state reachable from it, for example
+     * because it returned an older version.
      */
     default boolean canStillHappen(Object state) {
         return true;
     }
 
     /**
-     * What this call does when no other call needs what it offers: the same, without a name to it. Calls that differ only in what nobody has
-     * seen become equal that way, and equal calls need not be told apart.
+     * Returns an equivalent action for the case that no other call needs what this one offers, with the offered value
+     * made anonymous. Calls that differ only in unobserved values then become equal, which reduces the search.
      */
     default Action unseen() {
         return this;
     }
 
-    /** Names of what this call must have found, such as the value read; null, which promises nothing, when it may depend on anything. */
+    /**
+     * Returns tokens for what this call must have observed, such as the value read. Defaults to null, which means that
+     * it may depend on anything.
+     */
     default @Nullable List<Object> needs() {
         return null;
     }
 
-    /** Whether the state has what this name of {@link #needs} stands for. */
+    /** Returns whether the state contains the value that a token from {@link #needs} represents. */
     default boolean has(Object state, Object token) {
         return false;
     }
 
-    /** True when right after this call, whatever was before, nothing has what the name stands for: another value was written or read. */
+    /**
+     * Returns whether the token's value is absent immediately after this call, regardless of the previous state, for
+     * example because the call wrote or read a different value.
+     */
     default boolean rulesOut(Object token) {
         return false;
     }
 
     /**
-     * A name shared by all calls that may be left out of a linearizable history together (all that concern one element of a queue, say), if
-     * it began in the model's default state and no other call names one of their {@link #offers} in its {@link #needs}. Null when there is
-     * no such set.
+     * Returns the id of a group of calls that can be removed from a linearizable history together, such as all calls on
+     * one queue element, or null if there is no such group. Removal assumes that the history starts in the model's
+     * default state and that no other call {@link #needs} what the group {@link #offers}.
      */
     default @Nullable Object group() {
         return null;
     }
 
-    /** What an {@link Action} promises about its effect on every state. */
+    /** Classifies the effect of an {@link Action} across all states. */
     public enum Effect {
-        /** Wherever it can happen, it leaves the state as it was. */
+        /** The action never changes the state. */
         READS,
-        /** It can happen in every state, and the state that follows is the same whatever was before. */
+        /** The action is legal in every state, and the next state does not depend on the previous one. */
         OVERWRITES,
-        /** Anything else. */
+        /** The action may have any effect. */
         CHANGES
     }
 }

@@ -4,14 +4,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What can be done to a queue without order. The state is a {@link Map} from each element to how often it is there, never zero. */
+/** An action on an unordered queue. The state is a {@link Map} from each element to its count, which is positive. */
 public sealed interface BagAction extends Action {
     @Override
     default boolean has(Object state, Object token) {
         return ((Map<?, ?>) state).containsKey(token);
     }
 
-    /** Put the element in. */
+    /** Adds the element. */
     record Enqueue(Object element) implements BagAction, Insertion {
         @Override
         public List<Object> after(Object state) {
@@ -19,7 +19,7 @@ public sealed interface BagAction extends Action {
         }
     }
 
-    /** Took this element. */
+    /** Removes the element, which must be present. */
     record Dequeue(Object element) implements BagAction {
         @Override
         public List<Object> after(Object state) {
@@ -37,7 +37,7 @@ public sealed interface BagAction extends Action {
         }
     }
 
-    /** Found nothing. */
+    /** A dequeue that found the queue empty. */
     record Empty() implements BagAction {
         @Override
         public List<Object> after(Object state) {
@@ -55,7 +55,7 @@ public sealed interface BagAction extends Action {
         }
     }
 
-    /** Took an element, whichever it was: the answer was lost. */
+    /** An indeterminate dequeue, which removes any one element. */
     record Lost() implements BagAction {
         @Override
         public List<Object> after(Object state) {

@@ -4,14 +4,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An invocation together with what is known of its completion. A call that failed took no effect and is never shown to a model.
+ * An invocation and its response, if there was one. Failed calls have no effect and are never passed to a model.
  *
- * @param process who called
- * @param f what was called
- * @param argument value of the invocation
- * @param result value of the completion; null when {@code completed} is false
- * @param completed false when the outcome is unknown: then the call took effect once after its invocation, or never, and the answer is unknown
- * @param nullRead how a completed read of null is to be taken
+ * @param process the calling process
+ * @param f the function that was invoked
+ * @param argument the value of the invocation
+ * @param result the value of the completion, or null if {@code completed} is false
+ * @param completed true if the call completed with {@code ok}; false if it is indeterminate, in which case it took
+ *     effect once after its invocation, or never
+ * @param nullRead how to interpret an {@code ok} read of null
  */
 public record Call(
         int process,
@@ -25,12 +26,12 @@ public record Call(
         Objects.requireNonNull(nullRead, "nullRead");
     }
 
-    /** True when a value that was read tells nothing. */
+    /** Returns whether a value read by this call carries no information, so that it matches every state. */
     public boolean silent(@Nullable Object read) {
         return !completed || (read == null && nullRead == NullRead.ANY);
     }
 
-    /** The value as an integer; fractions are refused, as rounding them would hide a wrong answer. */
+    /** Returns the value as an integer. Fractions are rejected, because rounding could hide an incorrect response. */
     long integer(Model model, @Nullable Object value, String wanted) {
         if (value instanceof Long number) {
             return number;
@@ -38,15 +39,15 @@ public record Call(
         throw misshapen(model, value, wanted);
     }
 
-    /** The complaint that this operation is none of the model's, with those it has. */
+    /** Returns the exception for a function that the model does not support. */
     NotInModelException unknownTo(Model model, String known) {
         return new NotInModelException(
-                "operation \"" + f + "\" is none of model " + model.name() + "; it has " + known);
+                "model " + model.name() + " does not support \"" + f + "\"; it supports " + known);
     }
 
-    /** The complaint that the value has another shape than the model needs. */
+    /** Returns the exception for a value that does not have the shape the model expects. */
     NotInModelException misshapen(Model model, @Nullable Object value, String wanted) {
         return new NotInModelException(
-                "value " + value + " of \"" + f + "\" does not fit model " + model.name() + "; it must be " + wanted);
+                "invalid value " + value + " of \"" + f + "\" for model " + model.name() + "; expected " + wanted);
     }
 }

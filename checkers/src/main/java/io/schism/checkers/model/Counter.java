@@ -4,18 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An integer that is added to.
+ * An integer counter.
  *
  * <table>
  * <caption>Operations</caption>
  * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
- * <tr><td>{@code add}</td><td>an integer, negative to subtract; null is 1</td><td>ignored</td><td>always legal; the amount is added</td></tr>
- * <tr><td>{@code add-and-get}</td><td>an integer</td><td>the new total</td><td>legal when the total is the result</td></tr>
- * <tr><td>{@code read}</td><td>ignored</td><td>the total; null is 0, as a counter reads that nobody has touched (see {@link
- *     NullRead})</td><td>legal when it is the total</td></tr>
+ * <tr><td>{@code add}</td><td>an integer, negative to subtract; null is 1</td><td>ignored</td><td>always legal; adds
+ *     the amount</td></tr>
+ * <tr><td>{@code add-and-get}</td><td>an integer</td><td>the new total</td><td>legal if the new total equals the
+ *     result</td></tr>
+ * <tr><td>{@code read}</td><td>ignored</td><td>the total; null means 0, as for an untouched counter (see
+ *     {@link NullRead})</td><td>legal if the result equals the total</td></tr>
  * </table>
  *
- * <p>Initial state: 0, or the integer given. Totals are 64 bits wide and wrap.
+ * <p>The initial state is the given integer, or 0 by default. Totals are 64-bit and wrap on overflow.
  */
 final class Counter implements Model {
     @Override
@@ -31,7 +33,7 @@ final class Counter implements Model {
         if (value instanceof Long total) {
             return total;
         }
-        throw new NotInModelException("initial state " + value + " does not fit model counter; it must be an integer");
+        throw new NotInModelException("invalid initial state " + value + " for model counter; expected an integer");
     }
 
     @Override
@@ -50,7 +52,7 @@ final class Counter implements Model {
         return call.integer(this, value, "an integer");
     }
 
-    /** Added; the total that came back, or null when none did. */
+    /** Adds an amount. {@code total} is the returned total, or null if the call returned none. */
     record Add(long amount, @Nullable Long total) implements Action {
         @Override
         public List<Object> after(Object state) {
@@ -59,7 +61,7 @@ final class Counter implements Model {
         }
     }
 
-    /** Found the total. */
+    /** A read that returned the given total. */
     record Read(Object total) implements Action {
         @Override
         public List<Object> after(Object state) {

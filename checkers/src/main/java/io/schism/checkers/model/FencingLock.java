@@ -4,18 +4,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that knows its owner and gives each owner a fencing token larger than every token before.
+ * A lock that tracks its owner and issues strictly increasing fencing tokens.
  *
  * <table>
  * <caption>Operations</caption>
  * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
- * <tr><td>{@code acquire}</td><td>ignored</td><td>the token, an integer</td><td>legal when the lock is free and the token is larger than
- *     every token given before; then the process holds the lock</td></tr>
- * <tr><td>{@code release}</td><td>ignored</td><td>ignored</td><td>legal when the process holds the lock; then it is free</td></tr>
+ * <tr><td>{@code acquire}</td><td>ignored</td><td>the token, an integer</td><td>legal if the lock is free and the token
+ *     exceeds all earlier tokens; the process becomes the owner</td></tr>
+ * <tr><td>{@code release}</td><td>ignored</td><td>ignored</td><td>legal if the process is the owner; frees the
+ *     lock</td></tr>
  * </table>
  *
- * <p>The lock is not reentrant. Initial state: free, with no token given; a number given is the last token. An acquire whose outcome is
- * unknown may hold the lock for ever; its token is taken to be the smallest possible, which forbids least.
+ * <p>The lock is not reentrant and starts free. An integer initial value sets the last token issued. An indeterminate
+ * acquire may hold the lock forever. It is assumed to get the smallest possible token, which is the least restrictive.
  */
 final class FencingLock implements Model {
     private static final int FREE = -1;
@@ -33,8 +34,8 @@ final class FencingLock implements Model {
         if (value instanceof Long token) {
             return new State(FREE, token);
         }
-        throw new NotInModelException(
-                "initial state " + value + " does not fit model fencing-lock; it must be \"free\" or the last token");
+        throw new NotInModelException("invalid initial state " + value
+                + " for model fencing-lock; expected \"free\" or the last token issued");
     }
 
     @Override
@@ -60,10 +61,10 @@ final class FencingLock implements Model {
                 + (shown.token == Long.MIN_VALUE ? "" : ", next token above " + shown.token);
     }
 
-    /** Owner and last token. */
+    /** The current owner and the last token issued. */
     record State(int owner, long token) {}
 
-    /** The process took the lock and, when the answer came, got the token. */
+    /** Acquires the lock for a process. The token is null if the call is indeterminate. */
     record Acquire(int process, @Nullable Long token) implements Action {
         @Override
         public List<Object> after(Object state) {
@@ -72,7 +73,7 @@ final class FencingLock implements Model {
                 return List.of();
             }
             if (token == null) {
-                // With no token before, the least possible is below any that can be seen.
+                // If no token has been issued yet, keep the minimum, which is below any observable token.
                 long least = before.token == Long.MIN_VALUE ? Long.MIN_VALUE : Math.addExact(before.token, 1);
                 return List.of(new State(process, least));
             }
@@ -90,7 +91,7 @@ final class FencingLock implements Model {
         }
     }
 
-    /** The process gave the lock back. */
+    /** Releases the lock, which the process must hold. */
     record Release(int process) implements Action {
         @Override
         public List<Object> after(Object state) {

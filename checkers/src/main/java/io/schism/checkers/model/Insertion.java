@@ -2,7 +2,7 @@ package io.schism.checkers.model;
 
 import java.util.List;
 
-/** Puts an element where only calls that name it can notice it. */
+/** An action that inserts an element. It can be omitted if no other call observes that element. */
 interface Insertion extends Action {
     Object element();
 

@@ -4,10 +4,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequential specification of one object: its initial state, and what each call does to a state. Implementations are immutable, free of
- * side effects and safe for several threads; states are immutable, never null, and have {@code equals} and {@code hashCode}.
+ * The sequential specification of an object: its initial state and the effect of each call. Implementations are
+ * immutable, thread-safe and free of side effects. States are immutable, non-null, and define {@code equals} and
+ * {@code hashCode}.
  *
- * <p>A model of one's own is two small classes:
+ * <p>A custom model needs two small classes:
  *
  * <pre>{@code
  * record Add(long amount) implements Action {
@@ -21,26 +22,34 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public interface Model {
-    /** Short, stable name, as written on the command line: {@code cas-register}, {@code fifo-queue}, … */
+    /** Returns the stable name used on the command line, such as {@code cas-register} or {@code fifo-queue}. */
     String name();
 
     /**
-     * The state before the first call.
+     * Returns the initial state.
      *
-     * @param value what the user gave, as JSON has it, or null for the model's own default
-     * @throws NotInModelException when the value is no state of this model
+     * @param value the user's initial value as a JSON value, or null for the model's default
+     * @throws NotInModelException if the value is not a state of this model
      */
     Object initial(@Nullable Object value);
 
     /**
-     * What the call does. Calls with equal actions are interchangeable.
+     * Converts a call to its action. Calls with equal actions are interchangeable.
      *
-     * @return null when the call says nothing and changes nothing, such as a read of which no answer came
-     * @throws NotInModelException when the model does not know the operation or its value has another shape
+     * @return null if the call neither observes nor changes the state, such as an indeterminate read
+     * @throws NotInModelException if the function is unsupported or the value is malformed
      */
     @Nullable Action understand(Call call);
 
-    /** The state as JSON has it, for the evidence. */
+    /**
+     * Formats an argument, a result or a {@linkplain #show shown} state for a violation message. Returns null, the
+     * default, to print it as a literal.
+     */
+    default @Nullable String describe(@Nullable Object value) {
+        return null;
+    }
+
+    /** Converts a state to a JSON value for the evidence. */
     default @Nullable Object show(Object state) {
         if (state instanceof Optional<?> optional) {
             return optional.orElse(null);

@@ -2,7 +2,7 @@ package io.schism.checkers.model;
 
 import java.util.List;
 
-/** The models that ship with Schism. The class of each says which operations it knows. */
+/** The built-in models. Each model's class documents the operations that it supports. */
 public final class Models {
     private static final List<Model> ALL = List.of(
             new Registers.Register(),
@@ -20,18 +20,19 @@ public final class Models {
     private Models() {}
 
     /**
-     * The model of this name.
+     * Returns the model with the given name.
      *
-     * @throws NotInModelException when there is none; the message lists those there are
+     * @throws NotInModelException if the name is unknown; the message lists the valid names
      */
     public static Model named(String name) {
         return ALL.stream()
                 .filter(model -> model.name().equals(name))
                 .findFirst()
-                .orElseThrow(() -> new NotInModelException("--model (" + name + ") is none of " + names()));
+                .orElseThrow(() -> new NotInModelException(
+                        "--model (" + name + ") must be one of: " + String.join(", ", names())));
     }
 
-    /** The names that {@link #named} knows. */
+    /** Returns the names that {@link #named} accepts. */
     public static List<String> names() {
         return ALL.stream().map(Model::name).toList();
     }

@@ -12,19 +12,19 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several registers, read and written together in one atomic transaction.
+ * A set of registers that are read and written in atomic transactions.
  *
  * <table>
  * <caption>Operations</caption>
  * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
- * <tr><td>{@code txn}, {@code read} or {@code write}</td><td>a list of micro-operations, each {@code ["r", register, null]} or {@code ["w",
- *     register, value]} ({@code "read"} and {@code "write"} are understood too)</td><td>the same list with the values that were
- *     read</td><td>the micro-operations in their order; a read is legal when the register holds the value; null is unset (see {@link
- *     NullRead})</td></tr>
+ * <tr><td>{@code txn}, {@code read} or {@code write}</td><td>a list of micro-operations, each
+ *     {@code ["r", register, null]} or {@code ["w", register, value]} ({@code "read"} and {@code "write"} also
+ *     work)</td><td>the same list with the values read</td><td>applies the micro-operations in order; a read is legal
+ *     if the register holds the value; null means unset (see {@link NullRead})</td></tr>
  * </table>
  *
- * <p>Registers and values are anything JSON knows. Initial state: all unset, or the object given, register to value (a register that is no
- * string is written as a list of pairs {@code [[register, value], …]}).
+ * <p>Registers and values can be any JSON value. All registers start unset by default. The initial value is an object
+ * that maps registers to values or, for non-string registers, a list of pairs {@code [[register, value], …]}.
  */
 final class MultiRegister implements Model {
     @Override
@@ -55,8 +55,8 @@ final class MultiRegister implements Model {
     }
 
     private static NotInModelException misfit(Object value) {
-        return new NotInModelException("initial state " + value
-                + " does not fit model multi-register; it must be an object or a list of [register, value]");
+        return new NotInModelException("invalid initial state " + value
+                + " for model multi-register; expected an object or a list of [register, value]");
     }
 
     @Override
@@ -70,7 +70,7 @@ final class MultiRegister implements Model {
             throw call.misshapen(this, source, "a list of [f, register, value]");
         }
         if (call.argument() instanceof List<?> asked && asked.size() != list.size()) {
-            throw call.misshapen(this, source, "as long as the transaction that was asked for");
+            throw call.misshapen(this, source, "as many micro-operations as in the invocation");
         }
         List<Step> steps = new ArrayList<>(list.size());
         for (Object each : list) {
@@ -110,7 +110,7 @@ final class MultiRegister implements Model {
     /** One micro-operation. */
     record Step(boolean writes, Object register, Optional<Object> value) {}
 
-    /** All micro-operations in one instant. */
+    /** Applies all micro-operations atomically. */
     record Transaction(List<Step> steps) implements Action {
         @Override
         public List<Object> after(Object state) {
@@ -176,7 +176,7 @@ final class MultiRegister implements Model {
         }
     }
 
-    /** A value of a register. */
+    /** A token that pairs a register with a value. */
     record Named(Object register, Optional<Object> value) {
         @Override
         public String toString() {

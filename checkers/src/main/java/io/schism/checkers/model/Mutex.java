@@ -5,17 +5,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock that knows its owner.
+ * A lock that tracks its owner.
  *
  * <table>
  * <caption>Operations</caption>
  * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
- * <tr><td>{@code acquire}</td><td>ignored</td><td>ignored</td><td>legal when the lock is free; then the process holds it</td></tr>
- * <tr><td>{@code release}</td><td>ignored</td><td>ignored</td><td>legal when the process holds the lock; then it is free</td></tr>
+ * <tr><td>{@code acquire}</td><td>ignored</td><td>ignored</td><td>legal if the lock is free; the process becomes the
+ *     owner</td></tr>
+ * <tr><td>{@code release}</td><td>ignored</td><td>ignored</td><td>legal if the process is the owner; frees the
+ *     lock</td></tr>
  * </table>
  *
- * <p>The lock is not reentrant. Initial state: free, or the number of the process that holds it ({@code "free"} is understood). An acquire
- * that was refused must be recorded as {@code fail}; one whose outcome is unknown may hold the lock for ever.
+ * <p>The lock is not reentrant. The initial value is {@code "free"} (the default) or the owner's process number. A
+ * rejected acquire must be recorded as {@code fail}. An indeterminate acquire may hold the lock forever.
  */
 final class Mutex implements Model {
     @Override
@@ -31,8 +33,8 @@ final class Mutex implements Model {
         if (value instanceof Number process) {
             return Optional.of(process.intValue());
         }
-        throw new NotInModelException("initial state " + value
-                + " does not fit model mutex; it must be \"free\" or the owner's process number");
+        throw new NotInModelException(
+                "invalid initial state " + value + " for model mutex; expected \"free\" or the owner's process number");
     }
 
     @Override
@@ -49,22 +51,22 @@ final class Mutex implements Model {
         return ((Optional<?>) state).map(owner -> "held by process " + owner).orElse("free");
     }
 
-    /** The process took the lock. */
+    /** Acquires the lock for a process. */
     record Acquire(int process) implements Action {
         @Override
         public List<Object> after(Object state) {
             return state.equals(Optional.empty()) ? List.of(Optional.of(process)) : List.of();
         }
 
-        // Pairs of acquire and release of one process stand side by side in a legal sequence: without them it is legal
-        // still.
+        // In a legal sequence, each acquire is directly followed by its release, so the sequence stays legal without
+        // the calls of one process.
         @Override
         public Object group() {
             return process;
         }
     }
 
-    /** The process gave the lock back. */
+    /** Releases the lock, which the process must hold. */
     record Release(int process) implements Action {
         @Override
         public List<Object> after(Object state) {

@@ -1,6 +1,6 @@
 package io.schism.checkers.model;
 
-/** A call or an initial value that the model does not know. The message is one line: what is wrong and what would be right. */
+/** Thrown when a model does not support a call or an initial value. The one-line message says what was expected. */
 public final class NotInModelException extends IllegalArgumentException {
     public NotInModelException(String message) {
         super(message);

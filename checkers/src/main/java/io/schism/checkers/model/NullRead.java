@@ -1,9 +1,9 @@
 package io.schism.checkers.model;
 
-/** What a completed read of null means. */
+/** Specifies how to interpret an {@code ok} read that returned null. */
 public enum NullRead {
-    /** The answer was lost: the read matches every state, as Knossos' register models take it. */
+    /** The value is unknown, so the read matches every state, as in Knossos's register models. */
     ANY,
-    /** The literal reading: there was no value. */
+    /** The read found no value. */
     UNSET
 }

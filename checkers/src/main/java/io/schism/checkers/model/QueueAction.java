@@ -3,14 +3,14 @@ package io.schism.checkers.model;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What can be done to a queue in order. The state is a {@link List}, the oldest element first. */
+/** An action on a FIFO queue. The state is a {@link List} with the oldest element first. */
 public sealed interface QueueAction extends Action {
     @Override
     default boolean has(Object state, Object token) {
         return ((List<?>) state).contains(token);
     }
 
-    /** Put the element behind all others. */
+    /** Appends the element to the tail. */
     record Enqueue(Object element) implements QueueAction, Insertion {
         @Override
         public List<Object> after(Object state) {
@@ -20,7 +20,7 @@ public sealed interface QueueAction extends Action {
         }
     }
 
-    /** Took this element, which was the first. */
+    /** Removes the element, which must be at the head. */
     record Dequeue(Object element) implements QueueAction {
         @Override
         public List<Object> after(Object state) {
@@ -39,7 +39,7 @@ public sealed interface QueueAction extends Action {
         }
     }
 
-    /** Found nothing. */
+    /** A dequeue that found the queue empty. */
     record Empty() implements QueueAction {
         @Override
         public List<Object> after(Object state) {
@@ -57,7 +57,7 @@ public sealed interface QueueAction extends Action {
         }
     }
 
-    /** Took the first element, whatever it was: the answer was lost. */
+    /** An indeterminate dequeue, which removes whichever element is at the head. */
     record Lost() implements QueueAction {
         @Override
         public List<Object> after(Object state) {

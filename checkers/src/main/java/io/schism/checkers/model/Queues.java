@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The two queues. */
+/** The FIFO and unordered queue models. */
 final class Queues {
     private Queues() {}
 
@@ -20,30 +20,31 @@ final class Queues {
         if (value instanceof List<?> elements && elements.stream().noneMatch(Objects::isNull)) {
             return List.copyOf(elements);
         }
-        throw new NotInModelException("initial state " + value + " does not fit model " + model.name()
-                + "; it must be a list of elements without null");
+        throw new NotInModelException("invalid initial state " + value + " for model " + model.name()
+                + "; expected a list of non-null elements");
     }
 
     static Object element(Model model, Call call) {
         if (call.argument() == null) {
-            throw call.misshapen(model, null, "an element");
+            throw call.misshapen(model, null, "a non-null element");
         }
         return call.argument();
     }
 
     /**
-     * A queue: first in, first out.
+     * A first-in, first-out queue.
      *
      * <table>
      * <caption>Operations</caption>
      * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
-     * <tr><td>{@code enqueue}</td><td>the element</td><td>ignored</td><td>always legal; the element is the last</td></tr>
-     * <tr><td>{@code dequeue}</td><td>ignored</td><td>the element, or null</td><td>legal when the element is the first, which is taken away;
-     *     null is legal when the queue is empty</td></tr>
+     * <tr><td>{@code enqueue}</td><td>the element</td><td>ignored</td><td>always legal; appends the element</td></tr>
+     * <tr><td>{@code dequeue}</td><td>ignored</td><td>the element, or null</td><td>legal if the element is at the head,
+     *     and removes it; null is legal if the queue is empty</td></tr>
      * </table>
      *
-     * <p>Elements are anything JSON knows except null. Initial state: empty, or the list given, its first element the first to leave. A dequeue
-     * that found nothing may also be recorded as {@code fail}; then it tells nothing. One whose outcome is unknown may have taken the first element.
+     * <p>Elements can be any JSON value except null. The initial value is a list with the head first, empty by default.
+     * An empty dequeue may also be recorded as {@code fail}, in which case it is ignored. An indeterminate dequeue may
+     * have removed the head.
      */
     static final class FifoQueue implements Model {
         @Override
@@ -79,18 +80,19 @@ final class Queues {
     }
 
     /**
-     * A queue that promises no order: a bag from which each element put in can be taken once.
+     * A queue without an ordering guarantee: a multiset from which each enqueued element can be dequeued once.
      *
      * <table>
      * <caption>Operations</caption>
      * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
-     * <tr><td>{@code enqueue}</td><td>the element</td><td>ignored</td><td>always legal; the element is in the queue once more</td></tr>
-     * <tr><td>{@code dequeue}</td><td>ignored</td><td>the element, or null</td><td>legal when the element is in the queue, which has it once
-     *     less; null is legal when the queue is empty</td></tr>
+     * <tr><td>{@code enqueue}</td><td>the element</td><td>ignored</td><td>always legal; adds one copy</td></tr>
+     * <tr><td>{@code dequeue}</td><td>ignored</td><td>the element, or null</td><td>legal if the element is present, and
+     *     removes one copy; null is legal if the queue is empty</td></tr>
      * </table>
      *
-     * <p>Elements are anything JSON knows except null. Initial state: empty, or the list given. A dequeue that found nothing may also be
-     * recorded as {@code fail}; then it tells nothing. One whose outcome is unknown may have taken any element.
+     * <p>Elements can be any JSON value except null. The initial value is a list, empty by default. An empty dequeue
+     * may also be recorded as {@code fail}, in which case it is ignored. An indeterminate dequeue may have removed any
+     * element.
      */
     static final class UnorderedQueue implements Model {
         @Override

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What can be done to a single value. The state is an {@link Optional}: empty while the register is unset. */
+/** An action on a register. The state is an {@link Optional} that is empty while the register is unset. */
 public sealed interface RegisterAction extends Action {
     @Override
     default boolean has(Object state, Object token) {
         return state.equals(token);
     }
 
-    /** Found the value (null: unset). */
+    /** A read that returned the given value, or null if the register was unset. */
     record Read(@Nullable Object value) implements RegisterAction {
         @Override
         public boolean rulesOut(Object token) {
@@ -34,7 +34,7 @@ public sealed interface RegisterAction extends Action {
         }
     }
 
-    /** Set the value, whatever was before. */
+    /** Sets the value unconditionally. */
     record Write(@Nullable Object value) implements RegisterAction {
         @Override
         public boolean rulesOut(Object token) {
@@ -67,7 +67,7 @@ public sealed interface RegisterAction extends Action {
         }
     }
 
-    /** Found {@code from} and replaced it by {@code to}. */
+    /** Replaces {@code from} with {@code to}. Legal only if the register holds {@code from}. */
     record CompareAndSet(@Nullable Object from, @Nullable Object to) implements RegisterAction {
         @Override
         public boolean rulesOut(Object token) {
@@ -95,7 +95,7 @@ public sealed interface RegisterAction extends Action {
         }
     }
 
-    /** Put text behind the value, a missing one counting as the empty string; impossible where the value is no string. */
+    /** Appends text to the value, treating an unset register as the empty string. Illegal for other value types. */
     record Append(String text) implements RegisterAction {
         @Override
         public List<Object> after(Object state) {

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The models of a single value. */
+/** The register models, whose state is a single value. */
 final class Registers {
     private Registers() {}
 
@@ -16,18 +16,18 @@ final class Registers {
     }
 
     /**
-     * A single value.
+     * A read/write register.
      *
      * <table>
      * <caption>Operations</caption>
      * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
-     * <tr><td>{@code read}</td><td>ignored</td><td>the value</td><td>legal when the register holds the value; null is unset (see {@link
-     *     NullRead})</td></tr>
-     * <tr><td>{@code write}</td><td>the value</td><td>ignored</td><td>always legal; the register holds the value</td></tr>
+     * <tr><td>{@code read}</td><td>ignored</td><td>the value</td><td>legal if the register holds the value; null means
+     *     unset (see {@link NullRead})</td></tr>
+     * <tr><td>{@code write}</td><td>the value</td><td>ignored</td><td>always legal; sets the value</td></tr>
      * </table>
      *
-     * <p>Values are anything JSON knows. Initial state: unset, or the value given. A read whose outcome is unknown tells nothing; a write whose
-     * outcome is unknown may take effect at any time after its invocation, or never.
+     * <p>Values can be any JSON value. The register starts unset unless an initial value is given. An indeterminate
+     * read is ignored. An indeterminate write may take effect at any time after its invocation, or never.
      */
     static final class Register implements Model {
         @Override
@@ -51,20 +51,21 @@ final class Registers {
     }
 
     /**
-     * A single value with compare-and-set.
+     * A register with compare-and-set.
      *
      * <table>
      * <caption>Operations</caption>
      * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
-     * <tr><td>{@code read}</td><td>ignored</td><td>the value</td><td>legal when the register holds the value; null is unset (see {@link
-     *     NullRead})</td></tr>
-     * <tr><td>{@code write}</td><td>the value</td><td>ignored</td><td>always legal; the register holds the value</td></tr>
-     * <tr><td>{@code cas}</td><td>{@code [old, new]}</td><td>ignored</td><td>legal when the register holds {@code old}; then it holds {@code
-     *     new}</td></tr>
+     * <tr><td>{@code read}</td><td>ignored</td><td>the value</td><td>legal if the register holds the value; null means
+     *     unset (see {@link NullRead})</td></tr>
+     * <tr><td>{@code write}</td><td>the value</td><td>ignored</td><td>always legal; sets the value</td></tr>
+     * <tr><td>{@code cas}</td><td>{@code [old, new]}</td><td>ignored</td><td>legal if the register holds {@code old};
+     *     sets it to {@code new}</td></tr>
      * </table>
      *
-     * <p>Values are anything JSON knows. Initial state: unset, or the value given. A {@code cas} that found another value must be recorded as
-     * {@code fail}; it took no effect and, as in Jepsen, tells nothing. One whose outcome is unknown may have found its value or not.
+     * <p>Values can be any JSON value. The register starts unset unless an initial value is given. A {@code cas} whose
+     * comparison failed must be recorded as {@code fail} and is ignored, as in Jepsen. The comparison of an
+     * indeterminate {@code cas} may or may not have succeeded.
      */
     static final class CasRegister implements Model {
         @Override
@@ -89,23 +90,24 @@ final class Registers {
     }
 
     /**
-     * A map of independent keys; each key is judged alone, so a state is the value of one key.
+     * A key-value map. Keys are checked independently, so a state is the value of one key.
      *
      * <table>
      * <caption>Operations</caption>
      * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
-     * <tr><td>{@code get} (also {@code read})</td><td>ignored</td><td>the value</td><td>legal when the key holds the value; null is a missing
-     *     key (see {@link NullRead})</td></tr>
-     * <tr><td>{@code put} (also {@code write})</td><td>the value</td><td>ignored</td><td>always legal; the key holds the value</td></tr>
-     * <tr><td>{@code delete}</td><td>ignored</td><td>ignored</td><td>always legal; the key is missing</td></tr>
-     * <tr><td>{@code append}</td><td>a string</td><td>ignored</td><td>always legal; the string is put behind the present value, a missing value
-     *     counting as the empty string</td></tr>
-     * <tr><td>{@code cas}</td><td>{@code [old, new]}</td><td>ignored</td><td>legal when the key holds {@code old}; then it holds {@code
-     * new}</td></tr>
+     * <tr><td>{@code get} (or {@code read})</td><td>ignored</td><td>the value</td><td>legal if the key holds the value;
+     *     null means that the key is absent (see {@link NullRead})</td></tr>
+     * <tr><td>{@code put} (or {@code write})</td><td>the value</td><td>ignored</td><td>always legal; sets the
+     *     value</td></tr>
+     * <tr><td>{@code delete}</td><td>ignored</td><td>ignored</td><td>always legal; removes the key</td></tr>
+     * <tr><td>{@code append}</td><td>a string</td><td>ignored</td><td>appends the string, treating an absent key as the
+     *     empty string</td></tr>
+     * <tr><td>{@code cas}</td><td>{@code [old, new]}</td><td>ignored</td><td>legal if the key holds {@code old}; sets
+     *     it to {@code new}</td></tr>
      * </table>
      *
-     * <p>The key is the operation's {@code key}. Values are anything JSON knows; {@code append} needs strings. Initial state of each key: missing,
-     * or the value given (Porcupine's test data start at {@code ""}).
+     * <p>The key is the operation's {@code key}. Values can be any JSON value, but {@code append} requires strings.
+     * Every key starts absent unless an initial value is given (Porcupine's test data starts at {@code ""}).
      */
     static final class KeyValueMap implements Model {
         @Override

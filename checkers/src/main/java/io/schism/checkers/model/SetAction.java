@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What can be done to a set. The state is a {@link Set} of elements. */
+/** An action on a set. The state is a {@link Set} of elements. */
 public sealed interface SetAction extends Action {
     @Override
     default boolean has(Object state, Object token) {
         return ((Set<?>) state).contains(token);
     }
 
-    /** The element is in the set from now on. */
+    /** Adds the element. */
     record Add(Object element) implements SetAction, Insertion {
         @Override
         public List<Object> after(Object state) {
@@ -20,7 +20,7 @@ public sealed interface SetAction extends Action {
         }
     }
 
-    /** The element is not in the set from now on. */
+    /** Removes the element, if it is present. */
     record Remove(Object element) implements SetAction {
         @Override
         public boolean rulesOut(Object token) {
@@ -43,7 +43,7 @@ public sealed interface SetAction extends Action {
         }
     }
 
-    /** Found the element there or not. */
+    /** A membership test that returned {@code present}. */
     record Contains(Object element, boolean present) implements SetAction {
         @Override
         public boolean rulesOut(Object token) {
@@ -71,7 +71,10 @@ public sealed interface SetAction extends Action {
         }
     }
 
-    /** Found exactly these elements; one of them twice, which no set has, unless {@code twice} is null. */
+    /**
+     * A read of the whole set. {@code twice} is an element that the response repeated, which is always illegal, or
+     * null.
+     */
     record ReadAll(Set<Object> elements, @Nullable Object twice) implements SetAction {
         @Override
         public boolean rulesOut(Object token) {
@@ -85,7 +88,7 @@ public sealed interface SetAction extends Action {
 
         @Override
         public @Nullable String impossible() {
-            return twice == null ? null : "holds " + twice + " twice, which a set cannot";
+            return twice == null ? null : "a set cannot contain " + twice + " twice";
         }
 
         @Override

@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>Operations</caption>
  * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
- * <tr><td>{@code add}</td><td>the element</td><td>ignored</td><td>always legal; the element is in the set</td></tr>
- * <tr><td>{@code remove}</td><td>the element</td><td>ignored</td><td>always legal; the element is not in the set</td></tr>
- * <tr><td>{@code contains}</td><td>the element</td><td>true or false, or {@code [element, true|false]}</td><td>legal when it is so</td></tr>
- * <tr><td>{@code read}</td><td>ignored</td><td>a list of all elements, in any order; null is the empty set (see {@link
- *     NullRead})</td><td>legal when the set has exactly these, each once</td></tr>
+ * <tr><td>{@code add}</td><td>the element</td><td>ignored</td><td>always legal; adds the element</td></tr>
+ * <tr><td>{@code remove}</td><td>the element</td><td>ignored</td><td>always legal; removes the element</td></tr>
+ * <tr><td>{@code contains}</td><td>the element</td><td>true or false, or {@code [element, true|false]}</td><td>legal if
+ *     the result matches the set</td></tr>
+ * <tr><td>{@code read}</td><td>ignored</td><td>all elements, in any order; null means the empty set (see
+ *     {@link NullRead})</td><td>legal if the result lists each element of the set exactly once</td></tr>
  * </table>
  *
- * <p>Elements are anything JSON knows except null. Initial state: empty, or the list given.
+ * <p>Elements can be any JSON value except null. The initial value is a list, empty by default.
  */
 final class SetModel implements Model {
     @Override
@@ -37,7 +38,7 @@ final class SetModel implements Model {
             return new HashSet<Object>(elements);
         }
         throw new NotInModelException(
-                "initial state " + value + " does not fit model set; it must be a list of elements without null");
+                "invalid initial state " + value + " for model set; expected a list of non-null elements");
     }
 
     @Override
@@ -53,7 +54,7 @@ final class SetModel implements Model {
 
     private Object element(Call call) {
         if (call.argument() == null) {
-            throw call.misshapen(this, null, "an element");
+            throw call.misshapen(this, null, "a non-null element");
         }
         return call.argument();
     }
@@ -83,7 +84,7 @@ final class SetModel implements Model {
             return new SetAction.ReadAll(Set.of(), null);
         }
         if (!(call.result() instanceof Collection<?> found) || found.stream().anyMatch(Objects::isNull)) {
-            throw call.misshapen(this, call.result(), "a list of elements without null");
+            throw call.misshapen(this, call.result(), "a list of non-null elements");
         }
         Set<Object> elements = new HashSet<>();
         Object twice = null;

@@ -1,5 +1,6 @@
 package io.schism.checkers.model;
 
+import io.schism.checkers.history.Literal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -7,24 +8,24 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value with a version that grows by one at each change: a key of etcd with its {@code version}. Value and version must agree, so a
- * lost or a doubled write shows even where the values alone would hide it (the model of Jepsen's etcd tests).
+ * A register whose version increases by one with each change, like an etcd key and its {@code version}. Checking both
+ * exposes lost or duplicated writes that the values alone would hide. Jepsen's etcd tests use the same model.
  *
  * <table>
  * <caption>Operations</caption>
  * <tr><th>f</th><th>argument</th><th>result</th><th>effect</th></tr>
- * <tr><td>{@code read}</td><td>ignored</td><td>{@code [version, value]}</td><td>legal when both are so; a null version tells nothing, a
- *     null value is an unset register (see {@link NullRead})</td></tr>
- * <tr><td>{@code write}</td><td>{@code [null, value]}</td><td>{@code [version, value]}</td><td>legal when the version is one more than
- *     before, or null</td></tr>
- * <tr><td>{@code cas}</td><td>{@code [null, [old, new]]}</td><td>{@code [version, [old, new]]}</td><td>legal when the register holds
- *     {@code old} and the version is one more than before, or null</td></tr>
+ * <tr><td>{@code read}</td><td>ignored</td><td>{@code [version, value]}</td><td>legal if both match; a null version
+ *     matches any version, and a null value means unset (see {@link NullRead})</td></tr>
+ * <tr><td>{@code write}</td><td>{@code [null, value]}</td><td>{@code [version, value]}</td><td>legal if the version is
+ *     null or the previous version plus one</td></tr>
+ * <tr><td>{@code cas}</td><td>{@code [null, [old, new]]}</td><td>{@code [version, [old, new]]}</td><td>legal if the
+ *     register holds {@code old} and the version is null or the previous version plus one</td></tr>
  * </table>
  *
- * <p>Initial state: version 0 and unset, or {@code [version, value]} as given.
+ * <p>The initial value is {@code [version, value]}. By default the register is unset, at version 0.
  */
 final class VersionedRegister implements Model {
-    /** Stands for every value that was written and never read. */
+    /** Represents any value that was written but never read. */
     private static final Object UNSEEN = new Object();
 
     @Override
@@ -41,7 +42,7 @@ final class VersionedRegister implements Model {
             return new State(version, pair.get(1));
         }
         throw new NotInModelException(
-                "initial state " + value + " does not fit model versioned-register; it must be [version, value]");
+                "invalid initial state " + value + " for model versioned-register; expected [version, value]");
     }
 
     @Override
@@ -89,19 +90,26 @@ final class VersionedRegister implements Model {
     }
 
     @Override
-    public Object show(Object state) {
-        State shown = (State) state;
-        return Arrays.asList(shown.version, shown.value == UNSEEN ? "a value nobody read" : shown.value);
+    public @Nullable String describe(@Nullable Object value) {
+        if (!(value instanceof List<?> pair) || pair.size() != 2) {
+            return null;
+        }
+        return Literal.of(pair.get(1)) + (pair.get(0) == null ? "" : " (version " + pair.get(0) + ")");
     }
 
-    /** Version and value. */
+    @Override
+    public Object show(Object state) {
+        State shown = (State) state;
+        return Arrays.asList(shown.version, shown.value == UNSEEN ? "an unobserved value" : shown.value);
+    }
+
     record State(long version, @Nullable Object value) {
         boolean holds(@Nullable Object other) {
             return Objects.equals(value, other);
         }
     }
 
-    /** Found version and value; a version of null and a value of no account match all. */
+    /** A read of a version and a value. A null version matches any version, and {@code anyValue} matches any value. */
     record Read(@Nullable Long version, @Nullable Object value, boolean anyValue) implements Action {
         @Override
         public boolean has(Object state, Object token) {
@@ -136,7 +144,7 @@ final class VersionedRegister implements Model {
         }
     }
 
-    /** Set the value; the version became the one given. */
+    /** Sets the value. {@code version} is the resulting version, or null if it is unknown. */
     record Write(@Nullable Long version, @Nullable Object value) implements Action {
         @Override
         public boolean has(Object state, Object token) {
@@ -175,7 +183,7 @@ final class VersionedRegister implements Model {
         }
     }
 
-    /** Found one value and set another; the version became the one given. */
+    /** Replaces {@code from} with {@code to}. {@code version} is the resulting version, or null if it is unknown. */
     record CompareAndSet(
             @Nullable Long version,
             @Nullable Object from,

@@ -1,7 +1,7 @@
 /**
- * Sequential specifications: what a single, correct copy of the system would answer. {@link io.schism.checkers.model.Model} is one of them,
- * {@link io.schism.checkers.model.Models} names those that ship with Schism; a model of one's own needs {@link
- * io.schism.checkers.model.Model} and {@link io.schism.checkers.model.Action} alone.
+ * Sequential specifications, which define how a single correct copy of an object responds.
+ * {@link io.schism.checkers.model.Models} lists the built-in models. To add one, implement
+ * {@link io.schism.checkers.model.Model} and {@link io.schism.checkers.model.Action}.
  */
 @NullMarked
 package io.schism.checkers.model;

@@ -20,28 +20,28 @@ import java.util.TreeSet;
 /**
  * A depth-first search for a legal interleaving of the processes. Single use, not thread-safe.
  *
- * <p>The problem is NP-complete (Gibbons and Korach, "Testing Shared Memories", 1997). The search prefers the order of
- * completion and skips only what cannot lead to a new solution:
+ * <p>The problem is NP-complete (Gibbons and Korach, "Testing Shared Memories", 1997). The search tries operations in
+ * completion order first, and prunes only branches that cannot contain a new solution:
  *
  * <ul>
- *   <li>A legal read is taken at once.
- *   <li>A value is not overwritten while an operation still expects it and none can restore it.
- *   <li>An indeterminate operation is taken only when another operation is waiting for its value.
- *   <li>A state is visited once. States are compared by a 128-bit Zobrist hash.
+ *   <li>A legal read is applied immediately.
+ *   <li>A value is not overwritten while an operation still expects it and no remaining write can restore it.
+ *   <li>An indeterminate operation is applied only when another operation is waiting for its value.
+ *   <li>Each state is visited once. States are compared by a 128-bit Zobrist hash.
  * </ul>
  */
 final class Interleavings {
     private record Hash(long high, long low) {}
 
-    /** An operation that was taken, the value that it found, and the alternatives for the next one. */
+    /** A stack frame: the applied operation, the register's previous value, and the untried next operations. */
     private record Frame(int taken, int found, Iterator<Integer> next) {}
 
     private final List<Access> accesses;
     private final BudgetMeter meter;
     private final int[] registers;
-    /** For each value, how many of the remaining {@code ok} operations expect it. */
+    /** The number of remaining {@code ok} operations that expect each value. */
     private final int[] expected;
-    /** For each value, how many of the remaining operations can write it. */
+    /** The number of remaining operations that can write each value. */
     private final int[] writable;
 
     private final int[] predecessor;
@@ -49,13 +49,13 @@ final class Interleavings {
     private final boolean[] taken;
     private final long[] codes;
     private final Map<Integer, List<Integer>> indeterminateByValue = new HashMap<>();
-    /** The next {@code ok} operation of each process, in the order of completion. */
+    /** The next {@code ok} operation of each process, in completion order. */
     private final Set<Integer> heads;
 
     private long high;
     private long low;
 
-    /** Prepares a search of accesses in the order of invocation, with so many different keys and values. */
+    /** Creates a search over accesses in invocation order, given the numbers of distinct keys and values. */
     Interleavings(List<Access> accesses, int keys, int values, BudgetMeter meter) {
         int size = accesses.size();
         meter.occupy(size * 200L + values * 24L);

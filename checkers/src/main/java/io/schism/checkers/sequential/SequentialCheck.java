@@ -2,6 +2,7 @@ package io.schism.checkers.sequential;
 
 import static io.schism.checkers.sequential.Access.NONE;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.SpentException;
 import io.schism.checkers.Evidence;
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class SequentialCheck {
     private static final double SHARE_OF_PARTS = 0.25;
     private static final double SHARE_OF_EVIDENCE = 0.5;
-    /** Limits each search of a part, because a part of a history can be harder to decide than the whole. */
+    /** The step limit for searching a sub-history, which can be harder to decide than the whole history. */
     private static final long STEPS_PER_ATTEMPT = 100;
 
     private static final int OPERATIONS_IN_SUMMARY = 12;
@@ -50,7 +51,7 @@ final class SequentialCheck {
     /**
      * Reads the operations of a history.
      *
-     * @throws NotInModelException if one is not a read, write or compare-and-set of the model
+     * @throws NotInModelException if an operation is not a read, write or compare-and-set of the model
      */
     SequentialCheck(History history, Model model, @Nullable Object initial, NullRead nullRead) {
         this.history = history;
@@ -109,7 +110,7 @@ final class SequentialCheck {
     /**
      * Returns evidence of a violation, or empty if the history is sequentially consistent.
      *
-     * @throws SpentException if the budget ends before that is decided
+     * @throws SpentException if the budget is exhausted first
      */
     Optional<Evidence> violation(BudgetMeter meter) {
         return violatedPart(meter.share(SHARE_OF_PARTS))
@@ -118,8 +119,8 @@ final class SequentialCheck {
     }
 
     /**
-     * Searches parts of the history that are cheaper to decide: the operations on values that are written only once, and
-     * each key alone. A violation in a part is one of the whole history. The converse does not hold.
+     * Looks for a violation in sub-histories that are cheaper to decide: the operations on values that are written only
+     * once, and each key separately. A violation in a sub-history implies one in the whole history, but not vice versa.
      */
     private Optional<List<Access>> violatedPart(BudgetMeter meter) {
         int[] writers = new int[values.size()];
@@ -149,7 +150,7 @@ final class SequentialCheck {
         }
     }
 
-    /** Removes ever smaller runs of operations while the rest still has no legal order. */
+    /** Removes operations in decreasing chunks, as long as the rest still has no legal order. */
     private List<Access> shrink(List<Access> violating, BudgetMeter meter) {
         List<Access> core = violating;
         try {
@@ -170,14 +171,14 @@ final class SequentialCheck {
                 }
             } while (core.size() < before);
         } catch (SpentException e) {
-            // The verdict stands; only the evidence is larger.
+            // The verdict is unaffected; the counterexample is just not minimal.
         }
         return core;
     }
 
     /**
-     * Returns the kept operations and all that write a value which they expect, transitively. A legal order of the whole
-     * is also legal for such a part, so a violation in it is a real one.
+     * Returns the kept operations plus, transitively, all operations that write a value they expect. A legal order of
+     * the whole history is also legal for such a subset, so a violation in the subset is a real violation.
      */
     private static List<Access> withWriters(List<Access> all, BitSet kept) {
         Map<Integer, List<Integer>> writers = IntStream.range(0, all.size())
@@ -196,9 +197,8 @@ final class SequentialCheck {
     }
 
     private Evidence explain(List<Access> core) {
-        String claim = "no order of " + core.size() + (core.size() == 1 ? " operation" : " operations")
-                + " keeps the order of each process and explains the values read, starting from "
-                + Literal.of(initial);
+        String claim = "Not sequentially consistent: no order of " + Amounts.count(core.size(), "operation")
+                + " preserves process order and explains the values read (initial value " + Literal.of(initial) + ")";
         List<String> processes = new ArrayList<>();
         core.stream()
                 .limit(OPERATIONS_IN_EXPLANATION)
@@ -207,9 +207,9 @@ final class SequentialCheck {
                         TreeMap::new,
                         Collectors.mapping(this::describe, Collectors.joining(", then "))))
                 .forEach((process, operations) -> processes.add("process " + process + ": " + operations));
-        String explanation = "Sequential consistency is violated: " + claim + ".\n  " + String.join("\n  ", processes)
+        String explanation = claim + ".\n  " + String.join("\n  ", processes)
                 + (core.size() > OPERATIONS_IN_EXPLANATION ? "\n  …" : "")
-                + "\nNo other operation of the history can have written a value that these operations found.\n";
+                + "\nNo other operation in the history can have written a value that these operations observed.\n";
         List<Operation> operations = core.stream()
                 .flatMapToInt(access -> IntStream.of(access.invocation(), history.pairOf(access.invocation())))
                 .filter(position -> position != History.NONE)

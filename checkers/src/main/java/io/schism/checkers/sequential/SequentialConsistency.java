@@ -17,18 +17,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the operations on registers have one legal order that keeps the order of each process (Lamport, "How to
- * Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs", 1979). Real time does not matter.
+ * Checks that operations on registers have a legal total order that preserves the order within each process (Lamport,
+ * "How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs", 1979). Real-time order is
+ * ignored.
  *
  * <p>Unlike linearizability, sequential consistency is not compositional, so all keys are checked together. A failed
- * operation has no effect. An indeterminate one takes effect once, at any time after the earlier operations of its
- * process, or never.
+ * operation has no effect. An indeterminate operation takes effect once, at any time after the earlier operations of
+ * its process, or never.
  *
- * <p>The verdict is unknown if the budget ends, no operation succeeded, or an operation is not a read, write or
+ * <p>The verdict is unknown if the budget is exhausted, no operation succeeded, or an operation is not a read, write or
  * compare-and-set. Immutable and thread-safe.
  */
 public final class SequentialConsistency implements Checker {
-    private static final String VALID = "one legal order of all operations keeps the order of each process";
+    private static final String VALID = "all operations are sequentially consistent";
 
     private final Model model;
     private final @Nullable Object initial;
@@ -40,7 +41,7 @@ public final class SequentialConsistency implements Checker {
      *
      * @param model {@code register} or {@code cas-register}
      * @param initial the initial value of every key, or null if keys start unset
-     * @param nullRead what a successful read of null means
+     * @param nullRead how to interpret an {@code ok} read of null
      */
     public SequentialConsistency(Model model, @Nullable Object initial, NullRead nullRead) {
         this.model = model;

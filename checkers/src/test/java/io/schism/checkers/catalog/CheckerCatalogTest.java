@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 class CheckerCatalogTest {
     private static final CheckerOptions DEFAULTS = CheckerOptions.ofDefaults();
 
-    /** The one rule that holds for every checker there is. */
     @Test
     void noCheckerCallsAHistoryValidInWhichNothingHappened() {
         for (String name : CheckerCatalog.names()) {
@@ -24,7 +23,7 @@ class CheckerCatalogTest {
         }
     }
 
-    /** All operations of all checkers, none of which came to a known end. */
+    /** The history mixes the operations of many checkers, and every one of them is indeterminate. */
     @Test
     void noCheckerConvictsUnknownOutcomes() {
         String unknown = """

@@ -14,9 +14,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Where nothing succeeded nothing was checked, whatever the model; the same calls with success are valid. */
+/** Every checker must report unknown when no operation succeeded, and valid when the same operations succeed. */
 class NothingHappenedTest {
-    /** For each checker calls that succeed on a right system: {@code argument -> answer}. */
+    /** A valid sequence of calls for each checker, written as {@code f argument -> response}. */
     private static final Map<String, String> CALLS = new TreeMap<>(
             Map.ofEntries(
                     Map.entry("register", "write 1; read null -> 1"),
@@ -61,7 +61,7 @@ class NothingHappenedTest {
         return CheckerCatalog.names().stream();
     }
 
-    /** The calls one after another, each by a process of its own; {@code outcome} is empty for calls that never completed. */
+    /** Checks the calls in sequence, each from its own process. An empty {@code outcome} omits the completions. */
     private static CheckResult check(String name, String outcome) {
         List<String> calls = List.of(CALLS.get(name).split("; "));
         String history = calls.stream()

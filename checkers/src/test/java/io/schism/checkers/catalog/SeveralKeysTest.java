@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What was done to one key of {@code jepsen.independent} says nothing of another, though both call their rows the same. */
+/** Keys in the sense of {@code jepsen.independent} are separate objects, even if their rows have the same names. */
 class SeveralKeysTest {
-    /** Each value is written and read on key a, and then something is read on key b. */
+    /** Checks a history that writes and reads on key a, then reads on key b. */
     private static CheckResult check(String name, String written, String read, String readOnOther) {
         StringBuilder text = new StringBuilder();
         String[] values = {"[a] " + written, "[a] " + read, "[b] " + readOnOther};
@@ -41,7 +41,7 @@ class SeveralKeysTest {
     void whoJudgesOneKeySaysSo() {
         CheckResult forks = check("long-fork", "[[\"w\",\"x\",1]]", "[[\"r\",\"x\",1]]", "[[\"r\",\"x\",2]]");
         assertThat(forks.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(forks.reason()).contains("it is on key b and others are on key a");
+        assertThat(forks.reason()).contains("the history has more than one key (a and b)");
         CheckResult banks = CheckerCatalog.named("bank", CheckerOptions.ofDefaults())
                 .check(
                         Lines.history(

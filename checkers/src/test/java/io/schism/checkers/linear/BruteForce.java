@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of linearizability, tried out: every subset of the calls of unknown outcome, every order that keeps real time. It shares
- * no line with the checker, not even the models ({@link Toy}).
+ * Checks linearizability directly from its definition, by trying every subset of the indeterminate calls in every order
+ * that respects real time. Shares no code with the checker, not even the models (see {@link Toy}).
  */
 final class BruteForce {
     private record Tried(
@@ -42,7 +42,7 @@ final class BruteForce {
         return force.search(start, new boolean[force.calls.size()]);
     }
 
-    /** The states that the last call to return can have found, whatever it answered. */
+    /** Returns the states that the last call to complete could have observed, ignoring its response. */
     static Set<Toy> found(History history, Toy start) {
         BruteForce force = new BruteForce(history);
         Set<Toy> found = new HashSet<>();

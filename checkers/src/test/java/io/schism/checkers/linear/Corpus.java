@@ -13,20 +13,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The peers' recorded histories with known verdicts, where they lie beside the repository. */
+/** Histories with known verdicts from Porcupine and Knossos, read from a directory outside the repository. */
 final class Corpus {
     static final Path FOLDER = Path.of("..", "..", "shared", "corpus");
 
     private Corpus() {}
 
-    /** One row of the index. */
+    /** An entry of the corpus index. */
     record Row(Path file, String model, @Nullable Object initial, String expected, boolean nullReadIsAny) {}
 
-    /** All rows on linearizability; the test is skipped when the corpus is not there. */
+    /** Returns all linearizability entries. Skips the calling test if the corpus is absent. */
     static List<Row> rows() throws IOException {
-        assumeThat(FOLDER.resolve("index.json"))
-                .as("the corpus lies beside the repository")
-                .exists();
+        assumeThat(FOLDER.resolve("index.json")).as("the external corpus").exists();
         List<Row> rows = new ArrayList<>();
         try (JsonParser parser =
                 new JsonFactory().createParser(FOLDER.resolve("index.json").toFile())) {

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every way to judge against the definition, on small random histories of every model, and against the plain search on larger ones. The
- * seed is printed when they differ; {@code -Dschism.seed=N} starts there.
+ * Compares every algorithm with brute force on small random histories of every model, and with {@link PlainSearch} on
+ * larger ones. A failure prints its seed; use {@code -Dschism.seed=N} to start from it.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
 class DifferentialTest {
@@ -76,7 +76,7 @@ class DifferentialTest {
                     history,
                     expected,
                     PlainSearch.run(calls, initial, meter).verdict(),
-                    "plain search");
+                    "reference search");
             demand(
                     kind,
                     seed,
@@ -90,7 +90,7 @@ class DifferentialTest {
                     history,
                     expected,
                     HistoryCheck.checkKey(calls, initial, meter).verdict(),
-                    "quickest way");
+                    "fastest algorithm");
             if (seed % 8 == 0 && history.size() > 0) {
                 Verdict verdict = Linearizable.of(model(kind))
                         .check(history, Budget.ofDefaults().withThreads(1))
@@ -100,7 +100,9 @@ class DifferentialTest {
                 demand(kind, seed, history, succeeded ? expected : Verdict.UNKNOWN, verdict, "checker");
             }
         }
-        assertThat(invalid).as("a fair share of both verdicts").isBetween(histories / 20, histories * 19 / 20);
+        assertThat(invalid)
+                .as("invalid histories; both verdicts must be common")
+                .isBetween(histories / 20, histories * 19 / 20);
     }
 
     @ParameterizedTest
@@ -128,7 +130,7 @@ class DifferentialTest {
             try {
                 expected = PlainSearch.run(calls, initial, meter.withSteps(3_000));
             } catch (SpentException e) {
-                continue; // Too many calls of unknown outcome for the plain search; the next seed has fewer.
+                continue; // Too many indeterminate calls for the reference search.
             }
             SearchResult search = Search.run(calls, initial, meter);
             demand(kind, seed, history, expected.verdict(), search.verdict(), "search");
@@ -139,7 +141,7 @@ class DifferentialTest {
                     history,
                     expected.verdict(),
                     HistoryCheck.checkKey(calls, initial, meter).verdict(),
-                    "quickest way");
+                    "fastest algorithm");
         }
     }
 
@@ -153,7 +155,7 @@ class DifferentialTest {
 
     private static void demand(String kind, long seed, History history, Verdict expected, Verdict actual, String way) {
         if (expected != actual) {
-            fail(kind + ", seed " + seed + ": expected " + expected.word() + ", " + way + " said " + actual.word()
+            fail(kind + ", seed " + seed + ": expected " + expected.word() + ", " + way + " returned " + actual.word()
                     + "\n" + history.operations().stream().map(String::valueOf).collect(Collectors.joining("\n")));
         }
     }

@@ -16,6 +16,7 @@ import io.schism.checkers.history.Operation;
 import io.schism.checkers.model.Models;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -23,15 +24,22 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is shown of a history that is not linearizable is few, was recorded so, fails by itself, and what is said of it is true of the whole history. */
+/**
+ * Verifies that a counterexample is small, was recorded as shown, and is invalid on its own, and that its message is
+ * true of the whole history.
+ */
 @Timeout(value = 10, unit = java.util.concurrent.TimeUnit.MINUTES)
 class EvidenceTest {
     private static final int HISTORIES = 200;
+    private static final String CALL = "(\\S+(?: [^;:]*?)? by process \\d+ \\(operation \\d+\\))";
+    private static final String OUTCOME = "((?:succeeded|returned .+?) at \\S+ s)";
+    private static final Set<String> QUERIES = Set.of("read", "get", "dequeue");
 
     static List<String> models() {
         return Models.names();
@@ -67,13 +75,16 @@ class EvidenceTest {
             long failing = (Long) Objects.requireNonNull(evidence.details().get("failing"));
             History upTo = upTo(history, failing);
             assertThat(BruteForce.linearizable(upTo, start))
-                    .as("%s, seed %d: fails there", name, seed)
+                    .as("%s, seed %d: the prefix up to the failing operation is invalid", name, seed)
                     .isFalse();
             assertThat(BruteForce.linearizable(upTo(history, failing - 1), start))
-                    .as("%s, seed %d: not before", name, seed)
+                    .as("%s, seed %d: the prefix before the failing operation is valid", name, seed)
                     .isTrue();
             assertThat(result.contradictedAt())
                     .hasValue(upTo.get(upTo.size() - 1).time());
+            Call target = ending(new Facts(history), failing);
+            assertThat(result.reason())
+                    .contains(": " + describe(name, target) + " " + outcome(name, target) + ", but ");
             claims(name, upTo, failing, start).demand(history, result.reason());
         }
         assertThat(convicted).isGreaterThan(HISTORIES / 20);
@@ -103,7 +114,7 @@ class EvidenceTest {
                 """);
 
         assertThat(evidence.contradiction())
-                .isEqualTo("read 7 by process 0 (operation 3) cannot be explained: 7 was never written");
+                .isEqualTo("Not linearizable: read by process 0 (operation 3) returned 7, but 7 was never written");
         assertThat(shown(evidence)).containsExactly("ok write 1", "ok read 7");
         assertThat(evidence.details()).containsEntry("lastState", List.of(1L));
     }
@@ -118,7 +129,8 @@ class EvidenceTest {
                 """);
 
         assertThat(evidence.contradiction())
-                .endsWith("cannot be explained: 7 was never written: write 7 by process 0 (operation 1) failed");
+                .isEqualTo(
+                        "Aborted read: read by process 1 (operation 3) returned 7, but 7 was never written: write 7 by process 0 (operation 1) failed");
         assertThat(shown(evidence)).containsExactly("fail write 7", "ok read 7");
     }
 
@@ -132,13 +144,42 @@ class EvidenceTest {
                 """);
 
         assertThat(evidence.contradiction())
-                .endsWith(
-                        "cannot be explained: after write 3 by process 0 (operation 1) ended at 12.100 s, nobody wrote"
-                                + " null until this call ended");
+                .isEqualTo(
+                        "Stale read: read by process 1 (operation 3) returned null at 12.300 s, but write 3 by process 0"
+                                + " (operation 1) had already succeeded at 12.100 s, and no operation wrote null in between");
         assertThat(evidence.details()).containsEntry("replacedBy", 0L);
     }
 
-    /** The write of 5 found 7, so it took effect before 1 was written, though it ended after. */
+    @Test
+    void reportsKeyNodesAndVersions() {
+        List<Operation> operations = Lines.history("""
+               0 invoke write [x] [null,7] @1000
+               0 ok write [x] [1,7] @1100
+               1 invoke read [x] null @1200
+               1 ok read [x] [0,null] @1300
+               """).operations().stream()
+                .map(op -> new Operation(
+                        op.index(),
+                        op.time(),
+                        op.process(),
+                        op.type(),
+                        op.f(),
+                        op.key(),
+                        op.value(),
+                        null,
+                        "n" + (op.process() + 1)))
+                .toList();
+
+        CheckResult result =
+                Linearizable.of(Models.named("versioned-register")).check(History.of(operations), Budget.ofDefaults());
+
+        assertThat(result.reason())
+                .isEqualTo("Stale read: read on n2 (key x, operation 3) returned null (version 0) at 1.300 s, but"
+                        + " write 7 on n1 (operation 1) had already returned 7 (version 1) at 1.100 s, and no"
+                        + " operation wrote null in between");
+    }
+
+    /** The cas observed 7, so it took effect before the write of 1 even though it completed later. */
     @Test
     void keepsWhatDecidesWithItsOutcome() {
         Evidence evidence = evidence("cas-register", """
@@ -154,7 +195,7 @@ class EvidenceTest {
 
         assertThat(shown(evidence)).containsExactly("ok write 7", "ok write 1", "ok cas [7, 5]", "ok read 5");
         assertThat(evidence.contradiction())
-                .endsWith("cannot be explained: in every order of the operations up to then it finds the state 1");
+                .endsWith("returned 5, but in every legal order of the operations up to that point, the state is 1");
         assertThat(evidence.details().get("paths")).asInstanceOf(LIST).isNotEmpty();
     }
 
@@ -176,9 +217,9 @@ class EvidenceTest {
 
         assertThat(evidence.contradiction())
                 .isEqualTo(
-                        "read [0, 1, 2, 3, 4, 5, …] (59 elements) by process 1 (operation 121) cannot be explained: 14 is"
-                                + " missing: after add 14 by process 0 (operation 29) ended, nobody removed"
-                                + " it until this call ended");
+                        "Missing element: read by process 1 (operation 121) returned [0, 1, 2, 3, 4, 5, …] (59 elements),"
+                                + " but add 14 by process 0 (operation 29) had already succeeded, and no operation"
+                                + " removed 14 in between");
         assertThat(evidence.operations()).hasSize(4);
     }
 
@@ -199,7 +240,7 @@ class EvidenceTest {
         assertThat(result.details()).containsEntry("invalidKeyCount", 2L);
     }
 
-    /** What had happened by then. What failed later took no effect, so it is left out. */
+    /** Returns the prefix up to the given index. Calls that fail, even later, have no effect and are omitted. */
     private static History upTo(History history, long last) {
         List<Operation> before = new ArrayList<>();
         for (int i = 0; i <= last; i++) {
@@ -228,64 +269,73 @@ class EvidenceTest {
         return History.of(operations);
     }
 
-    /** The sentences, for one history and what had happened when the call in question returned. */
+    /**
+     * Returns the predicate of each message. {@code upTo} is the prefix that ends at the failing index {@code then}.
+     */
     private static Claims claims(String model, History upTo, long then, Toy start) {
-        String call = "CALL cannot be explained: ";
+        String call = CALL + " (?:succeeded|returned .+?) at \\S+ s, but ";
+        String generic = "Not linearizable: " + call;
+        boolean reads = Set.of("read", "get", "contains")
+                        .contains(ending(new Facts(upTo), then).begun().f())
+                || (model.equals("multi-register")
+                        && writes(model, ending(new Facts(upTo), then)).isEmpty());
         return new Claims()
                 .add(
-                        "CALL holds (\\S+) twice, which a set cannot",
-                        (history, said) -> ((List<?>) Objects.requireNonNull(
-                                                history.named(said.group(1)).answer()))
+                        generic + "a set cannot contain (\\S+) twice",
+                        (history, said) -> ((List<?>) Objects.requireNonNull(resolve(model, history, said.group(1))
+                                                .answer()))
                                         .stream()
                                                 .filter(each -> said.group(2).equals(String.valueOf(each)))
                                                 .count()
                                 > 1)
                 .add(
-                        call + "(.+) was never (?:written|added|enqueued)",
+                        generic + "(.+) was never (?:written|added|enqueued)",
                         (history, said) -> writers(model, history, said.group(2), any -> true)
                                 .isEmpty())
                 .add(
-                        call
-                                + "(.+) was never (?:written|added|enqueued): CALL failed(, as did all others that tried)?",
+                        (reads ? "Aborted read: " + call : generic) + "(.+) was never (?:written|added|enqueued): "
+                                + CALL + " failed(, as did every other attempt)?",
                         (history, said) -> {
                             List<Call> writers = writers(model, history, said.group(2), any -> true);
                             return writers.stream().allMatch(Call::failed)
-                                    && writers.contains(history.named(said.group(3)))
+                                    && writers.contains(resolve(model, history, said.group(3)))
                                     && (said.group(4) == null) == (writers.size() == 1);
                         })
                 .add(
-                        call
-                                + "(.+) had not been (?:written|added|enqueued) then; the first to do so was CALL, which began"
-                                + " later",
+                        (reads ? "Future read: " + call : generic)
+                                + "(.+) had not been (?:written|added|enqueued) yet; the first operation to do so, "
+                                + CALL + ", was invoked later",
                         (history, said) -> {
                             List<Call> writers = writers(model, history, said.group(2), each -> !each.failed());
-                            return writers.get(0).equals(history.named(said.group(3)))
+                            return writers.get(0).equals(resolve(model, history, said.group(3)))
                                     && writers.get(0).begin() > then;
                         })
                 .add(
-                        call + "after CALL ended at (\\S+) s, nobody (?:wrote|added) (.+?) until this call ended"
-                                + "(?:; CALL had taken effect before, as CALL shows)?",
+                        (reads ? "Stale read: " + call : generic) + CALL + " had already " + OUTCOME
+                                + ", and no operation (?:wrote|added) (.+?) in between(?:; " + CALL
+                                + " had taken effect earlier, because " + CALL + " observed it)?",
                         (history, said) -> replaced(model, history, said, then))
                 .add(
-                        call + "(.+) is missing: after CALL ended at (\\S+) s, nobody removed it until this call ended",
+                        "Missing element: " + call + CALL + " had already " + OUTCOME
+                                + ", and no operation removed (.+) in between",
                         (history, said) -> {
-                            Call add = history.named(said.group(3));
-                            return ended(add, said.group(4), history.named(said.group(1)))
+                            Call add = resolve(model, history, said.group(2));
+                            return ended(model, add, said.group(3), resolve(model, history, said.group(1)))
                                     && add.begun().f().equals("add")
-                                    && String.valueOf(add.begun().value()).equals(said.group(2))
+                                    && String.valueOf(add.begun().value()).equals(said.group(4))
                                     && history.effective("remove").stream()
                                             .filter(remove -> String.valueOf(
                                                             remove.begun().value())
-                                                    .equals(said.group(2)))
+                                                    .equals(said.group(4)))
                                             .noneMatch(remove -> remove.begin() < then && remove.end() > add.begin());
                         })
                 .add(
-                        call
-                                + "(.+) was in the queue( before it)?: CALL ended at (\\S+) s before (?:this call|any enqueue"
-                                + " of (.+)) began, and nobody tried to dequeue it until this call ended",
+                        generic + "(.+) was( ahead of it)? in the queue: " + CALL + " " + OUTCOME
+                                + " before (?:this dequeue|any enqueue of (.+)) was invoked, and no operation"
+                                + " dequeued it in between",
                         (history, said) -> {
-                            Call judged = history.named(said.group(1));
-                            Call put = history.named(said.group(4));
+                            Call judged = resolve(model, history, said.group(1));
+                            Call put = resolve(model, history, said.group(4));
                             boolean first = said.group(3) == null
                                     ? put.end() < judged.begin() && judged.answer() == null
                                     : String.valueOf(judged.answer()).equals(said.group(6))
@@ -293,7 +343,7 @@ class EvidenceTest {
                                             && writers(model, history, said.group(6), each -> !each.failed()).stream()
                                                     .allMatch(each -> put.end() < each.begin());
                             return first
-                                    && ended(put, said.group(5), judged)
+                                    && ended(model, put, said.group(5), judged)
                                     && String.valueOf(put.begun().value()).equals(said.group(2))
                                     && history.effective("dequeue").stream()
                                             .filter(each -> each.begin() < then)
@@ -302,7 +352,8 @@ class EvidenceTest {
                                                             .equals(said.group(2)));
                         })
                 .add(
-                        call + "(.+) had been dequeued (\\S+)(?: times)? then, but enqueued at most (\\S+)(?: times)?",
+                        "Duplicate dequeue: " + call
+                                + "(.+) had by then been dequeued (\\S+)(?: times)? and enqueued at most (\\S+)(?: times)?",
                         (history, said) -> {
                             long taken = history.ok("dequeue").stream()
                                     .filter(each -> each.end() <= then
@@ -317,10 +368,9 @@ class EvidenceTest {
                             return taken == times(said.group(3)) && put == times(said.group(4)) && taken > put;
                         })
                 .add(
-                        call
-                                + "in every order of the operations up to then it finds the state (.+?)( or one of (\\d+) more)?"
-                                + "(; what (?:another one|(\\d+) others) without an answer may have done does not explain it"
-                                + " either)?",
+                        generic + "in every legal order of the operations up to that point, the state is (.+?)"
+                                + "( or (\\d+) other values?)?"
+                                + "(; \\d+ unobserved indeterminate operations? cannot explain it either)?",
                         (history, said) -> {
                             Set<String> possible = BruteForce.found(upTo, start).stream()
                                     .map(EvidenceTest::shown)
@@ -328,23 +378,27 @@ class EvidenceTest {
                             Set<String> named = Set.of(said.group(2).split(" or "));
                             long more = said.group(4) == null ? 0 : Long.parseLong(said.group(4));
                             boolean vague =
-                                    said.group(2).contains("a value nobody read") || model.equals("fencing-lock");
+                                    said.group(2).contains("an unobserved value") || model.equals("fencing-lock");
                             return vague
                                     ? named.stream()
                                             .allMatch(state -> possible.stream()
-                                                    .anyMatch(each ->
-                                                            each.startsWith(state.split("a value|, next|\"$")[0])))
+                                                    .anyMatch(each -> model.equals("fencing-lock")
+                                                            ? each.startsWith(state.split(", next|\"$")[0])
+                                                            : each.equals(state)
+                                                                    || state.equals(each.replaceFirst(
+                                                                            "\\S+", "an unobserved value"))))
                                     : possible.containsAll(named)
                                             && (said.group(5) != null || possible.size() == named.size() + more);
                         })
                 .add(
-                        call + "wherever it can take effect, it conflicts with (.+) completed in the meantime",
+                        generic
+                                + "at every possible linearization point it conflicts with (.+) completed in the meantime",
                         (history, said) -> {
-                            Call judged = history.named(said.group(1));
+                            Call judged = resolve(model, history, said.group(1));
                             return history.calls().stream()
                                     .anyMatch(other -> other.end() > judged.begin() && other.end() < judged.end());
                         })
-                .add(call + "it fits no order of the operations up to then", (history, said) -> true);
+                .add(generic + "no order of the operations up to that point allows this", (history, said) -> true);
     }
 
     @Test
@@ -360,8 +414,9 @@ class EvidenceTest {
                         .build()
                         .check(history, Budget.ofDefaults())
                         .reason())
-                .isEqualTo("acquire by process 0 (operation 3) cannot be explained: wherever it can take effect, it"
-                        + " conflicts with acquire by process 1 (operation 2), which completed in the meantime");
+                .isEqualTo("Not linearizable: acquire by process 0 (operation 3) succeeded, but at every possible"
+                        + " linearization point it conflicts with acquire by process 1 (operation 2), which"
+                        + " completed in the meantime");
     }
 
     @Test
@@ -386,31 +441,64 @@ class EvidenceTest {
         return word.equals("once") ? 1 : word.equals("twice") ? 2 : Long.parseLong(word);
     }
 
-    private static boolean ended(Call call, String seconds, Call judged) {
-        return call.ok()
-                && call.end() < judged.begin()
-                && String.format(java.util.Locale.ROOT, "%.3f", call.ended().time() / 1e9)
-                        .equals(seconds);
+    private static boolean ended(String model, Call call, String outcome, Call judged) {
+        return call.ok() && call.end() < judged.begin() && outcome(model, call).equals(outcome);
+    }
+
+    private static Call ending(Facts history, long index) {
+        return history.calls().stream()
+                .filter(call -> call.ended().index() == index)
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no call ends at operation " + index));
+    }
+
+    /** Returns the call that a message refers to, and asserts that the message describes it correctly. */
+    private static Call resolve(String model, Facts history, String text) {
+        Call call = ending(history, Long.parseLong(text.substring(text.lastIndexOf(' ') + 1, text.length() - 1)));
+        assertThat(text).isEqualTo(describe(model, call));
+        return call;
+    }
+
+    private static String describe(String model, Call call) {
+        Operation request = call.begun();
+        String argument = request.value() == null ? "" : " " + format(model, request.value());
+        return request.f() + argument + " by process " + request.process() + " (operation "
+                + call.ended().index() + ")";
+    }
+
+    private static String outcome(String model, Call call) {
+        boolean echoed = call.answer() == null
+                || Objects.equals(call.answer(), call.begun().value());
+        return (echoed && !QUERIES.contains(call.begun().f())
+                        ? "succeeded"
+                        : "returned " + format(model, call.answer()))
+                + String.format(Locale.ROOT, " at %.3f s", call.ended().time() / 1e9);
+    }
+
+    private static String format(String model, @Nullable Object value) {
+        return model.equals("versioned-register") && value instanceof List<?> pair
+                ? pair.get(1) + (pair.get(0) == null ? "" : " (version " + pair.get(0) + ")")
+                : String.valueOf(value);
     }
 
     private static boolean replaced(String model, Facts history, Matcher said, long then) {
-        Call judged = history.named(said.group(1));
-        Call other = history.named(said.group(2));
+        Call judged = resolve(model, history, said.group(1));
+        Call other = resolve(model, history, said.group(2));
         String value = said.group(4);
         List<Call> writers =
                 writers(model, history, value, each -> !each.failed() && each.begin() < then && !each.equals(judged));
-        boolean before = ended(other, said.group(3), judged) && rulesOut(model, other, value);
+        boolean before = ended(model, other, said.group(3), judged) && rulesOut(model, other, value);
         if (said.group(5) == null) {
             return before && writers.stream().allMatch(each -> each.end() < other.begin());
         }
-        Call shows = history.named(said.group(6));
+        Call shows = resolve(model, history, said.group(6));
         return before
-                && writers.equals(List.of(history.named(said.group(5))))
+                && writers.equals(List.of(resolve(model, history, said.group(5))))
                 && sees(model, shows).contains(value)
                 && shows.end() < other.begin();
     }
 
-    /** The calls that write this, as it is named in sentences. */
+    /** Returns the calls that write the given value, which is spelled as in the messages. */
     private static List<Call> writers(String model, Facts history, String value, Predicate<Call> which) {
         return history.calls().stream()
                 .filter(which)
@@ -461,7 +549,7 @@ class EvidenceTest {
                         .collect(Collectors.toSet());
     }
 
-    /** Whether another value was there when this call had taken effect. */
+    /** Returns whether the given value was absent immediately after the call took effect. */
     private static boolean rulesOut(String model, Call call, String value) {
         if (call.begun().f().equals("txn")) {
             String register = value.substring(0, value.indexOf(' '));
@@ -488,13 +576,13 @@ class EvidenceTest {
         return !after.contains(value);
     }
 
-    /** The state as the sentences name it. */
+    /** Formats a state as the messages do. */
     private static String shown(Toy state) {
         if (state instanceof Toy.Cell cell) {
             return cell.value() instanceof String text ? '"' + text + '"' : String.valueOf(cell.value());
         }
         if (state instanceof Toy.Versioned versioned) {
-            return "[" + versioned.version() + ", " + versioned.value() + "]";
+            return versioned.value() + " (version " + versioned.version() + ")";
         }
         if (state instanceof Toy.Pair pair) {
             return String.valueOf(pair.values());

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The verdict on every recorded history of Porcupine and Knossos is the recorded one. */
+/** Verifies that the checker reproduces the known verdict of every history from Porcupine and Knossos. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class LinearizableCorpusTest {
     @Test
@@ -30,7 +30,7 @@ class LinearizableCorpusTest {
                     .build();
             History history = HistoryReader.read(row.file());
             CheckResult result = checker.check(history, Budget.ofDefaults());
-            // Knossos calls a history good in which everything failed; nobody can know that.
+            // Knossos reports valid if every operation failed. Schism reports unknown, because nothing was checked.
             boolean succeeded =
                     history.operations().stream().anyMatch(operation -> operation.type() == Operation.Type.OK);
             String expected = succeeded ? row.expected() : "unknown";

@@ -43,12 +43,13 @@ class LinearizableTest {
                 """);
 
         assertThat(result.reason())
-                .isEqualTo("read [7, 7] by process 0 (operation 3) holds 7 twice, which a set cannot");
+                .isEqualTo(
+                        "Not linearizable: read by process 0 (operation 3) returned [7, 7], but a set cannot contain 7 twice");
         assertThat(result.evidence()).hasSize(1);
     }
 
-    /** For each model a history that keeps its rules, and the bug that breaks them. */
-    static Stream<Arguments> redGate() {
+    /** Returns, for each model, a common prefix, a valid ending, and an ending with a seeded bug. */
+    static Stream<Arguments> seededBugs() {
         return Stream.of(
                 Arguments.of(
                         "register", """
@@ -150,18 +151,19 @@ class LinearizableTest {
     }
 
     @ParameterizedTest
-    @MethodSource("redGate")
+    @MethodSource("seededBugs")
     void convictsTheBugAndOnlyTheBug(String model, String common, String kept, String broken) {
         assertThat(check(model, common + kept).verdict()).isEqualTo(Verdict.VALID);
         CheckResult convicted = check(model, common + broken);
         assertThat(convicted.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(convicted.evidence()).hasSize(1);
-        assertThat(convicted.reason()).contains("cannot be explained");
+        assertThat(convicted.reason())
+                .matches("(Stale read|Missing element|Duplicate dequeue|Not linearizable): .+, but .+");
     }
 
     @Test
     void everyModelHasItsRedGate() {
-        assertThat(redGate().map(arguments -> (String) arguments.get()[0])).containsAll(Models.names());
+        assertThat(seededBugs().map(arguments -> (String) arguments.get()[0])).containsAll(Models.names());
     }
 
     @Test
@@ -259,13 +261,13 @@ class LinearizableTest {
                 .hasMessageContaining("none");
     }
 
-    /** A model as a user of the library may write one: a tally of which each step is slow, or fails. */
+    /** A custom model, as a library user would write one: a counter whose additions can be made to throw. */
     private record Tally(boolean breaks) implements Model {
         private record Add(long amount, boolean breaks) implements Action {
             @Override
             public List<Object> after(Object state) {
                 if (breaks) {
-                    throw new IllegalStateException("out of paper");
+                    throw new IllegalStateException("seeded model failure");
                 }
                 return List.of((Long) state + amount);
             }
@@ -316,10 +318,10 @@ class LinearizableTest {
                 .check(Lines.history("0 invoke add 2\n0 ok add 2"), Budget.ofDefaults());
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).contains("out of paper");
+        assertThat(result.reason()).contains("seeded model failure");
     }
 
-    /** Thirty additions of distinct amounts whose outcome is unknown, and a total that none of their sums is. */
+    /** Returns a history with an exponential search: 30 distinct indeterminate additions and an impossible total. */
     private static History hopeless() {
         List<Operation> lines = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
@@ -347,7 +349,7 @@ class LinearizableTest {
                 .check(hopeless(), Budget.ofDefaults().withBytes(20_000_000));
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).contains("20000000 bytes");
+        assertThat(result.reason()).contains("20,000,000 bytes");
     }
 
     @Test

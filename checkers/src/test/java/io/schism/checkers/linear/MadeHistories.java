@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Long histories for the table of speeds that no script makes. The same seed gives the same history. */
+/** Generates the long benchmark histories that the scripts do not provide. Deterministic, with fixed seeds. */
 final class MadeHistories {
     private final List<Operation> lines = new ArrayList<>();
     private final Random random;
@@ -24,7 +24,10 @@ final class MadeHistories {
         lines.add(new Operation(lines.size(), -1, process, type, f, null, value, null));
     }
 
-    /** One register, ten processes; every tenth call is a write of unknown outcome, and half of these took effect. No value is written twice. */
+    /**
+     * Generates a register history with ten processes and unique values. Every tenth call is an indeterminate write,
+     * and half of those take effect.
+     */
     static History unknownWrites(int calls, boolean stale) {
         MadeHistories made = new MadeHistories(31);
         int[] process = new int[10];
@@ -75,7 +78,10 @@ final class MadeHistories {
         return History.of(made.lines);
     }
 
-    /** One process puts again and again while twenty puts of others never return; half of those take effect somewhere. */
+    /**
+     * Generates sequential writes by one process while 20 other writes never return. Every 700 writes, one of those
+     * takes effect.
+     */
     static History putsAndUnknown(int puts, boolean versioned) {
         MadeHistories made = new MadeHistories(32);
         for (int other = 1; other <= 20; other++) {
@@ -85,7 +91,7 @@ final class MadeHistories {
         for (long put = 1; put <= puts; put++) {
             made.line(0, Operation.Type.INVOKE, "write", value(versioned, null, put));
             if (put % 700 == 0) {
-                version++; // One of the twenty, seen in the version alone.
+                version++; // An indeterminate write, visible only through the version.
             }
             version++;
             made.line(0, Operation.Type.OK, "write", value(versioned, version, put));
@@ -99,7 +105,9 @@ final class MadeHistories {
         return versioned ? Collections.unmodifiableList(Arrays.asList(version, value)) : (Object) value;
     }
 
-    /** A queue, ten processes; one call in a hundred is of unknown outcome, and half of these took effect. */
+    /**
+     * Generates a queue history with ten processes. 1% of the calls are indeterminate, and half of those take effect.
+     */
     static History queue(int calls, boolean swapped) {
         MadeHistories made = new MadeHistories(33);
         Deque<Long> queue = new ArrayDeque<>();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Changes of a history that say nothing new change no verdict, and ones that say less never turn valid into invalid. */
+/**
+ * Verifies that renaming processes, keys and values preserves the verdict, and that removing constraints never makes a
+ * valid history invalid.
+ */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class MetamorphicTest {
     private static final int HISTORIES = 150;
@@ -57,7 +60,7 @@ class MetamorphicTest {
         }
     }
 
-    /** Another value for each, where values are mere names. */
+    /** Maps each value to a different one, for models that only compare values for equality. */
     private static @Nullable Object renamed(String model, @Nullable Object value) {
         boolean names =
                 switch (model) {
@@ -97,7 +100,7 @@ class MetamorphicTest {
         assertThat(valid).isPositive();
     }
 
-    /** Moves one line over its neighbour where that makes an interval longer. */
+    /** Swaps two adjacent operations if that makes their calls overlap. */
     private static List<Operation> widened(List<Operation> lines, Random random) {
         List<Operation> wider = new ArrayList<>(lines);
         int place = random.nextInt(wider.size() - 1);
@@ -113,7 +116,7 @@ class MetamorphicTest {
         return wider;
     }
 
-    /** Makes the outcome of one call unknown; its process never calls again, as recorders have it. */
+    /** Makes a random call indeterminate, provided that it is the last call of its process. */
     private static List<Operation> forgotten(List<Operation> lines, Random random) {
         List<Operation> fewer = new ArrayList<>(lines);
         int place = random.nextInt(fewer.size());

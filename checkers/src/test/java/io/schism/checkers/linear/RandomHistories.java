@@ -10,11 +10,12 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small histories of a correct object, some of them spoilt: now and then an answer is replaced by another. About a tenth of the calls end
- * {@code info}; half of those take effect, some of them only much later. The same seed gives the same history.
+ * Generates small histories of a correct object, and corrupts some of them by occasionally replacing a response. About
+ * a tenth of the calls complete with {@code info}; those may take effect on time, much later, or never. Deterministic
+ * for a given seed.
  */
 final class RandomHistories {
-    /** An open call. */
+    /** A pending call. */
     private static final class Open {
         final String f;
         final @Nullable Object argument;
@@ -48,7 +49,7 @@ final class RandomHistories {
         this.infos = random.nextInt(3) == 0 ? 0 : random.nextInt(3) == 0 ? 0.4 : 0.12;
     }
 
-    /** A history of at most so many calls. */
+    /** Generates a history with at most the given number of calls. */
     static History make(Toy start, Random random, int threads, int calls) {
         return new RandomHistories(start, random, threads, calls).run();
     }

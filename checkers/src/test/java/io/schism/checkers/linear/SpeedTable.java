@@ -19,8 +19,10 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints the table of speeds for linearizability: {@code bench/table.sh}. Each history is read once and checked until the time for a row is over;
- * the first half of it warms up. Arguments: the folder of {@code shared/bench/suite.sh}, then words that rows must contain.
+ * Prints the linearizability benchmark table; run it with {@code bench/table.sh}. Each history is read once and checked
+ * repeatedly, first for warm-up and then for measurement.
+ *
+ * <p>Arguments: the directory of the histories, followed by optional filters on the row names.
  */
 public final class SpeedTable {
     private static final long WARM_NANOS = 2_500_000_000L;
@@ -29,13 +31,13 @@ public final class SpeedTable {
 
     private SpeedTable() {}
 
-    /** One row: what is checked, and how fast it should be. */
+    /** A table row: the histories to check and the target time. */
     private record Row(String name, String aim, Linearizable checker, List<History> histories, int threads) {}
 
     public static void main(String[] arguments) throws IOException {
         Path folder = Path.of(arguments[0]);
         List<String> wanted = Arrays.asList(arguments).subList(1, arguments.length);
-        System.out.println("| work | aim | verdict | median of warm runs | fastest – slowest | runs | heap |");
+        System.out.println("| benchmark | target | verdict | median of warm runs | fastest – slowest | runs | heap |");
         System.out.println("| --- | --- | --- | --- | --- | --- | --- |");
         List<String[]> files = List.of(
                 new String[] {"cas-10k-p10", "15 ms"},
@@ -72,30 +74,35 @@ public final class SpeedTable {
         }
         made(
                 wanted,
-                "1,000 unknown unique writes in 10,000 calls",
+                "1,000 indeterminate unique writes in 10,000 calls",
                 "1 s",
                 "cas-register",
                 MadeHistories.unknownWrites(10_000, false));
-        made(wanted, "the same with a stale read", "1 s", "cas-register", MadeHistories.unknownWrites(10_000, true));
         made(
                 wanted,
-                "7,000 puts + 20 unknown, register",
+                "1,000 indeterminate unique writes, stale read",
+                "1 s",
+                "cas-register",
+                MadeHistories.unknownWrites(10_000, true));
+        made(
+                wanted,
+                "7,000 puts + 20 indeterminate, register",
                 "10 ms",
                 "register",
                 MadeHistories.putsAndUnknown(7_000, false));
         made(
                 wanted,
-                "7,000 puts + 20 unknown, versioned register",
+                "7,000 puts + 20 indeterminate, versioned register",
                 "10 ms",
                 "versioned-register",
                 MadeHistories.putsAndUnknown(7_000, true));
         made(
                 wanted,
-                "FIFO queue, 10,000 calls, 1 % unknown",
+                "FIFO queue, 10,000 calls, 1% indeterminate",
                 "0.1 s",
                 "fifo-queue",
                 MadeHistories.queue(10_000, false));
-        made(wanted, "the same, two elements swapped", "0.1 s", "fifo-queue", MadeHistories.queue(10_000, true));
+        made(wanted, "FIFO queue, two elements swapped", "0.1 s", "fifo-queue", MadeHistories.queue(10_000, true));
     }
 
     private static boolean wanted(List<String> words, String name) {
@@ -167,7 +174,7 @@ public final class SpeedTable {
         return result;
     }
 
-    /** The verdicts alone, without the evidence of those that are invalid: what Porcupine's figure is. */
+    /** Measures the verdicts without building evidence, for comparison with Porcupine's timing. */
     private static void alone(Row row) {
         List<Long> times = new ArrayList<>();
         for (int run = 0; run < MOST_RUNS; run++) {
@@ -184,7 +191,7 @@ public final class SpeedTable {
         times.sort(null);
         System.out.printf(
                 Locale.ROOT,
-                "| – verdicts alone, %d logs | %s | | %s | %s – %s | %d | |%n",
+                "| – verdicts only, %d logs | %s | | %s | %s – %s | %d | |%n",
                 row.histories.size(),
                 row.aim,
                 text(times.get(times.size() / 2)),
@@ -197,7 +204,7 @@ public final class SpeedTable {
         return String.format(Locale.ROOT, nanos < 100_000_000 ? "%.1f ms" : "%.0f ms", nanos / 1e6);
     }
 
-    /** The most heap that was in use, the history included. */
+    /** Returns the peak heap usage in bytes, including the history. */
     private static long peak() {
         return ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)

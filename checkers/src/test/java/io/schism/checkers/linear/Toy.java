@@ -11,23 +11,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A second, deliberately naive writing of every model, for {@link BruteForce} and for {@link RandomHistories}: a state, the calls one can
- * make, the answer a correct object gives. Immutable.
+ * An independent, deliberately naive implementation of each model, for {@link BruteForce} and {@link RandomHistories}.
+ * An instance is one state. Immutable.
  */
 interface Toy {
-    /** The states after this call, whose answer is {@code ok} or, when that is null, unknown. */
+    /** Returns the possible states after the call. {@code ok} is its completion, or null if it is indeterminate. */
     List<Toy> after(Operation call, @Nullable Operation ok);
 
-    /** A call to make: {@code f} and argument. */
+    /** Returns a random request: the function and a list that holds its argument. */
     Map.Entry<String, List<@Nullable Object>> call(Random random, int process);
 
-    /** The answer of a correct object to the call and the state after it; null when it refuses. */
+    /** Executes a request as a correct object would. Returns null if the request is rejected. */
     @Nullable Served serve(String f, int process, @Nullable Object argument);
 
-    /** A wrong answer to try. */
+    /** Returns a random response, which is probably incorrect. */
     @Nullable Object lie(Random random, String f, @Nullable Object argument);
 
-    /** SearchResult and next state. */
+    /** A response and the next state. */
     record Served(@Nullable Object result, Toy next) {}
 
     static Map.Entry<String, List<@Nullable Object>> say(String f, @Nullable Object argument) {
@@ -40,7 +40,7 @@ interface Toy {
         return possible ? List.of(next) : List.of();
     }
 
-    /** What model names mean here. */
+    /** Returns the initial state of the named model or model variant. */
     static Toy named(String model) {
         return switch (model) {
             case "register of unique values" -> new Fresh(null, null, null);
@@ -61,7 +61,7 @@ interface Toy {
         };
     }
 
-    /** register, cas-register and one key of kv. */
+    /** The register and cas-register models, and one key of the kv model. */
     record Cell(@Nullable Object value, boolean cas, boolean map) implements Toy {
         private Cell with(@Nullable Object now) {
             return new Cell(now, cas, map);
@@ -122,7 +122,7 @@ interface Toy {
         }
     }
 
-    /** cas-register to which hardly a value is written twice; it remembers two values more to lie with. */
+    /** A cas-register with almost unique values. Remembers the two previous values, to generate stale reads. */
     record Fresh(
             @Nullable Object value,
             @Nullable Object before,
@@ -168,7 +168,7 @@ interface Toy {
         }
     }
 
-    /** versioned-register. */
+    /** The versioned-register model. */
     record Versioned(long version, @Nullable Object value) implements Toy {
         private static List<@Nullable Object> pair(@Nullable Object one, @Nullable Object other) {
             List<@Nullable Object> pair = new ArrayList<>();
@@ -225,7 +225,7 @@ interface Toy {
         }
     }
 
-    /** multi-register with two registers. */
+    /** The multi-register model, with two registers. */
     record Pair(TreeMap<Object, Object> values) implements Toy {
         @Override
         public List<Toy> after(Operation call, @Nullable Operation ok) {
@@ -285,7 +285,7 @@ interface Toy {
         }
     }
 
-    /** mutex and fencing-lock. */
+    /** The mutex and fencing-lock models. */
     record Lock(int owner, long token, boolean fenced) implements Toy {
         @Override
         public List<Toy> after(Operation call, @Nullable Operation ok) {
@@ -299,7 +299,7 @@ interface Toy {
                 long given = (Long) Objects.requireNonNull(ok.value());
                 return when(given > token, new Lock(call.process(), given, fenced));
             }
-            // Tokens in the histories lie between -9 and 8; a lost answer may have held any of them.
+            // Generated tokens are between -9 and 8, and an indeterminate acquire may have received any of them.
             List<Toy> next = new ArrayList<>();
             for (long given = token + 1; given <= 8; given++) {
                 next.add(new Lock(call.process(), given, fenced));
@@ -329,7 +329,7 @@ interface Toy {
         }
     }
 
-    /** set. */
+    /** The set model. {@code mix} lists the functions to generate, repeated by weight. */
     record Elements(HashSet<Object> held, String mix) implements Toy {
         private Elements with(@Nullable Object element, boolean present) {
             HashSet<Object> now = new HashSet<>(held);
@@ -386,7 +386,7 @@ interface Toy {
         }
     }
 
-    /** fifo-queue and unordered-queue. */
+    /** The fifo-queue and unordered-queue models. */
     record Line(List<Object> waiting, boolean ordered) implements Toy {
         private Line without(int place) {
             List<Object> now = new ArrayList<>(waiting);
@@ -437,7 +437,7 @@ interface Toy {
         }
     }
 
-    /** counter. */
+    /** The counter model. */
     record Total(long total) implements Toy {
         @Override
         public List<Toy> after(Operation call, @Nullable Operation ok) {

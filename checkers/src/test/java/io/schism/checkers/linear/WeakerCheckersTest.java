@@ -14,7 +14,7 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A history that is linearizable keeps every weaker promise: no checker that asks for less may convict it. */
+/** A linearizable history satisfies every weaker guarantee, so no weaker checker may report it as invalid. */
 class WeakerCheckersTest {
     private static final int HISTORIES = 4_000;
 

@@ -264,8 +264,8 @@ class ListAppendTest {
         CheckResult memory = ListAppend.ofDefaults().check(history, BUDGET.withBytes(1_000));
 
         assertThat(List.of(time.verdict(), memory.verdict())).containsOnly(Verdict.UNKNOWN);
-        assertThat(time.reason()).contains("give it a longer budget");
-        assertThat(memory.reason()).contains("give it a larger heap");
+        assertThat(time.reason()).contains("increase the time budget");
+        assertThat(memory.reason()).contains("use a larger heap");
     }
 
     @Test

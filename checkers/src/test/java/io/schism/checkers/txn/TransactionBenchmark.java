@@ -15,9 +15,10 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Prints a row of a table for one history: checking alone, in one warm process, the median of so many checks. The processor time of the one
- * thread that checks stands beside the wall-clock time, because the former says more on a machine that is shared. Arguments: file, how
- * often. Run by {@code checkers/bench/transactions.sh}.
+ * Prints one benchmark table row: the median time to check a history in a warm JVM, excluding parsing. Reports the
+ * checking thread's CPU time as well as wall-clock time, because CPU time is more reliable on a shared machine.
+ *
+ * <p>Arguments: the history file and the number of repetitions. Run by {@code checkers/bench/transactions.sh}.
  */
 final class TransactionBenchmark {
     private TransactionBenchmark() {}
@@ -60,7 +61,7 @@ final class TransactionBenchmark {
         return values[values.length / 2];
     }
 
-    /** The most memory the process ever had, reading included, as Linux counts it. */
+    /** Returns the peak resident set size of this process, including parsing, as reported by Linux. */
     private static String peak() throws IOException {
         Path status = Path.of("/proc/self/status");
         if (!Files.exists(status)) {

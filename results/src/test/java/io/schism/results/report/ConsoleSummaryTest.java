@@ -22,7 +22,7 @@ class ConsoleSummaryTest {
 
         assertThat(text)
                 .startsWith("INVALID  register on ratis, local, seed 42\n")
-                .containsPattern("cannot\\s+be\\s+explained")
+                .contains("\n        Stale read: read ")
                 .containsPattern("\n        ✗ process \\d+ at n\\d +\\d+\\.\\d+ s +\\d+\\.\\d+ s  key \\S+: read → ")
                 .contains("\nreport  runs/register/x y/report.html\n")
                 .endsWith("./schism test --system ratis --set read=default --seed 42\n")
