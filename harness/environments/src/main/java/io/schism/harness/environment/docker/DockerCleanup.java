@@ -146,7 +146,7 @@ public final class DockerCleanup {
     }
 
     /**
-     * Orders containers, by name, so that each is removed before the one whose namespace it joined: tracers, then nodes,
+     * Ranks containers by name, so that each is removed before the one whose namespace it joined: tracers, then nodes,
      * then sidecars. Podman refuses to remove a container that another depends on.
      */
     static int removalRank(String name) {
