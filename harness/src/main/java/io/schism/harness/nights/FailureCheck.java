@@ -71,6 +71,11 @@ final class FailureCheck {
         return evidence >= accept;
     }
 
+    /** Returns whether the setup was run at least once. */
+    boolean tried(Setup setup) {
+        return !made.getOrDefault(setup.key(), List.of()).isEmpty();
+    }
+
     /** How often the setup failed so far, in words with the bounds of the true rate. */
     String odds(Setup setup) {
         List<Boolean> mine = made.getOrDefault(setup.key(), List.of());

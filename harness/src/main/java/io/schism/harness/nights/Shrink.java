@@ -403,8 +403,10 @@ public final class Shrink {
                 .filter(other -> other.id() != fault.id()
                         && smallest.faults().stream().anyMatch(left -> left.id() == other.id()))
                 .toList();
-        String odds = check.odds(allFaults.with(others));
-        return odds.equals("not tried") ? "It was not tried without this." : "Without this it failed in " + odds + ".";
+        Setup without = allFaults.with(others);
+        return !check.tried(without)
+                ? "It was not tried without this."
+                : "Without this it failed in " + check.odds(without) + ".";
     }
 
     private static String settings(Map<String, String> settings) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param faults what each fault cost
  */
 public record AvailabilityFigures(
-        String sentence,
+        @JsonProperty("reason") String sentence,
         @JsonProperty("longestGapMs") @Nullable Double longestGap,
         @JsonProperty("longestGapWithMajorityMs") @Nullable Double longestGapWithMajority,
         @JsonProperty("longestGapWithoutFaultMs") @Nullable Double longestCalmGap,
@@ -114,7 +114,7 @@ public record AvailabilityFigures(
 
     private static AvailabilityFigures of(CheckResult result) {
         Map<String, @Nullable Object> figures = new HashMap<>(result.details());
-        figures.put("sentence", result.reason());
+        figures.put("reason", result.reason());
         return Json.convert(figures, AvailabilityFigures.class);
     }
 }
