@@ -23,9 +23,8 @@ final class ImagesCommand extends Subcommand {
             names = "--binary",
             paramLabel = "PATH",
             split = ",",
-            description =
-                    "The etcd programs: paths, or versions such as 3.5; by default etcd on the PATH and all versions"
-                            + " in ~/.cache/schism/etcd.")
+            description = "etcd binaries: paths, or versions such as 3.5 (default: etcd on the PATH and all versions in"
+                    + " ~/.cache/schism/etcd).")
     private List<String> programs = List.of();
 
     @Option(

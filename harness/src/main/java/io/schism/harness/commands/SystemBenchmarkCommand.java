@@ -36,18 +36,19 @@ import picocli.CommandLine.Option;
         },
         footer = {
             "",
-            "Every process has its own connection. The three take turns in short slices. A share is the throughput of the harness"
-                    + " divided by that of the other loop in the neighbouring slice: the median, with its 95 %% confidence"
-                    + " interval in brackets. More slices narrow the interval. CPU is the time that this program needs for one"
-                    + " operation, without the nodes. For etcd, the throughput of etcdctl check perf (puts of 1 KiB for a"
-                    + " minute) follows, and that of the same puts from a bare loop."
+            "Each client has its own connection. The three modes alternate in short time slices. A share "
+                    + "is the throughput of the harness divided by that of the other mode in the adjacent slice, "
+                    + "shown as the median with its 95 %% confidence interval. More slices narrow the interval. CPU"
+                    + " is this program's CPU time per operation, excluding the nodes. For etcd, the report also "
+                    + "shows the throughput of etcdctl check perf (1 KiB puts for one minute) and of the same puts "
+                    + "from a bare loop."
         })
 final class SystemBenchmarkCommand extends Subcommand {
     @Option(
             names = "--system",
             split = ",",
             paramLabel = "NAME",
-            description = "Systems to measure; ratis,etcd by default.")
+            description = "Systems to measure (default: ratis,etcd).")
     private List<String> systems = Systems.all().stream()
             .filter(system -> !system.needsProgram())
             .map(SystemType::name)
@@ -62,7 +63,7 @@ final class SystemBenchmarkCommand extends Subcommand {
             description = "etcd binary: a path, a name on the PATH, or a version such as 3.5 (default: etcd).")
     private @Nullable String program;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes; 5 by default.")
+    @Option(names = "--nodes", paramLabel = "N", description = "Cluster size (default: 5).")
     private int nodes = 5;
 
     @Option(
@@ -75,7 +76,7 @@ final class SystemBenchmarkCommand extends Subcommand {
     @Option(names = "--slices", paramLabel = "N", description = "Number of time slices per mode (default: 15).")
     private int slices = 15;
 
-    @Option(names = "--slice", paramLabel = "TIME", description = "Length of a slice; 500ms by default.")
+    @Option(names = "--slice", paramLabel = "TIME", description = "Duration of a time slice (default: 500ms).")
     private Duration slice = Duration.ofMillis(500);
 
     @Option(

@@ -110,8 +110,8 @@ class TestCommandTest {
                         .options())
                 .map(option -> option.longestName().substring(2))
                 // The arguments of a program are recorded as a setting.
-                .filteredOn(name ->
-                        !Set.of("help", "version", "json", "arg", "repeat").contains(name))
+                .filteredOn(name -> !Set.of("help", "help-all", "version", "json", "arg", "repeat")
+                        .contains(name))
                 .allSatisfy(name -> assertThat(recorded).contains(name));
     }
 

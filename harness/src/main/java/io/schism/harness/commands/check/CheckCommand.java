@@ -57,8 +57,8 @@ public final class CheckCommand extends Subcommand {
     @Option(
             names = "--model",
             paramLabel = "M",
-            description =
-                    "The model or checker: register, cas-register, kv, counter, set-full, total-queue, bank, mutex, list-append, rw-register, … By default it is guessed from the operations.")
+            description = "Model or checker: register, cas-register, kv, counter, set-full, total-queue, bank, mutex, "
+                    + "list-append, rw-register, … (default: inferred from the operations).")
     private @Nullable String model;
 
     @Option(
@@ -131,10 +131,7 @@ public final class CheckCommand extends Subcommand {
             description = "Time limit for each check, such as 500ms or 5m (default: 60s).")
     private Duration budget = Duration.ofSeconds(60);
 
-    @Option(
-            names = "--threads",
-            paramLabel = "N",
-            description = "Threads for each check; by default one per processor.")
+    @Option(names = "--threads", paramLabel = "N", description = "Threads per check (default: one per processor).")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--repeat", paramLabel = "N", description = "Check each file N times and report the median time.")
