@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>workloads</artifactId>
-  <description>Generators, client ports and the workloads made of them.</description>
+  <description>Workloads, with their generators and client interfaces.</description>
 
   <dependencies>
     <dependency>
@@ -19,7 +19,7 @@
 
   <build>
     <plugins>
-      <!-- The harness' tests play workloads against the store in memory, too. -->
+      <!-- The harness tests also run workloads against the in-memory store. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -9,17 +9,17 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>jetcd</artifactId>
-  <description>A released client with a known bug. It is on no class path; the harness loads it in its own class loader.</description>
+  <description>A jetcd release with a known bug, which the harness loads in an isolated class loader.</description>
 
   <properties>
-    <!-- A release that retries writes by itself. That bug is what we test, so do not update it. -->
+    <!-- Do not upgrade: this release retries writes automatically, which is the bug under test. -->
     <buggy-jetcd.version>0.8.2</buggy-jetcd.version>
   </properties>
 
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- The project's own, newer one is managed in the parent. -->
+        <!-- Overrides the newer version that the parent POM manages. -->
         <groupId>io.etcd</groupId>
         <artifactId>jetcd-grpc</artifactId>
         <version>${buggy-jetcd.version}</version>
@@ -29,7 +29,7 @@
 
   <dependencies>
     <dependency>
-      <!-- The harness lends these classes; they must not be loaded twice. -->
+      <!-- Provided by the harness's class loader, so that these classes are not loaded twice. -->
       <groupId>io.schism</groupId>
       <artifactId>workloads</artifactId>
       <scope>provided</scope>
@@ -45,7 +45,7 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- The classes of gRPC carry its annotations; without it the compiler warns about each. -->
+      <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>provided</scope>
@@ -60,7 +60,7 @@
         <executions>
           <execution>
             <id>libraries-of-the-client</id>
-            <!-- Before the tests of the harness, which need them and may run without packaging. -->
+            <!-- Copy early: the harness tests need these jars and may run without the package phase. -->
             <phase>process-classes</phase>
             <goals>
               <goal>copy-dependencies</goal>

@@ -7,9 +7,9 @@ import io.schism.workloads.generate.Generator;
 import java.util.List;
 import java.util.Set;
 
-/** Does what another workload does, and is judged as that is, but with clients of its own. */
+/** A workload that reuses the generators and checkers of another workload with its own client. */
 public interface DerivedWorkload extends SessionWorkload {
-    /** The other one. */
+    /** Returns the workload to delegate to. */
     SessionWorkload original();
 
     @Override

@@ -1,5 +1,6 @@
 package io.schism.workloads;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -21,16 +22,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads every key that was used, from every node, when everything is healed. Nothing else would see a loss in a key that nobody uses any more. If
- * there are very many keys, each is read from fewer nodes ({@link #MOST}).
+ * Reads every used key from every node after all faults are healed. Without these reads, data loss in a retired key
+ * would go unnoticed. If there are too many keys, each is read from fewer nodes ({@link #MOST}).
  *
- * <p>As a checker it only counts: other checkers judge what was read. Its verdict is always valid, and its reason names keys that were not read at
- * the end. Immutable.
+ * <p>As a checker, this class only reports coverage; other checkers verify the values. Its verdict is always valid, and
+ * its reason names any keys that were not read. Immutable.
  */
 public final class FinalReads implements Checker {
     /**
-     * Operations at the end, without retries. On two busy cores three nodes of etcd answered 520 a second and five of Raft 157
-     * (2026-11-28), so these take 8 s and 25 s; after 30 s the harness ends the phase.
+     * The maximum number of final reads, excluding retries. On two busy cores, three etcd nodes served 520 reads per
+     * second and five Ratis nodes served 157 (measured 2026-11-28), so this many take 8 s and 25 s. The harness ends
+     * the final phase after 30 s.
      */
     public static final int MOST = 4_000;
 
@@ -42,24 +44,24 @@ public final class FinalReads implements Checker {
     private final Function<Operation, Boolean> reads;
 
     /**
-     * Final reads of a workload.
+     * Creates the final reads for a workload.
      *
-     * @param keys the keys of an operation, completed or not; none of an operation that is not the workload's
-     * @param reads whether an operation only reads
+     * @param keys returns the keys of an invocation or completion, or none if the operation is not part of the workload
+     * @param reads returns whether an operation is read-only
      */
     public FinalReads(Function<Operation, ? extends Collection<?>> keys, Function<Operation, Boolean> reads) {
         this.keys = keys;
         this.reads = reads;
     }
 
-    /** Final reads of a workload each of whose operations has one key. */
+    /** Creates the final reads for a workload with one key per operation. */
     public static FinalReads ofKeys(String read) {
         return new FinalReads(
                 operation -> operation.key() == null ? List.of() : List.of(operation.key()),
                 operation -> operation.f().equals(read));
     }
 
-    /** The keys of all invocations, in the order in which they appear. */
+    /** Returns the keys of all invocations, in order of first use. */
     public Set<Object> used(History history) {
         Set<Object> used = new LinkedHashSet<>();
         for (Operation operation : history.operations()) {
@@ -71,11 +73,11 @@ public final class FinalReads implements Checker {
     }
 
     /**
-     * The reads.
+     * Returns the generator of the final reads.
      *
-     * @param main the history of the main part
-     * @param together how many keys one request reads; the last may read fewer
-     * @param request the read of these keys
+     * @param main the history of the main phase
+     * @param together the maximum number of keys per request
+     * @param request builds the read for a batch of keys
      */
     public Generator generator(
             WorkloadOptions options, History main, int together, Function<List<Object>, Task> request) {
@@ -87,12 +89,12 @@ public final class FinalReads implements Checker {
         return everywhere(tasks, options.nodes());
     }
 
-    /** Each of these on every node. What fails is tried again there after a pause, so that a moment without a leader does not use up all tries. */
+    /** Runs each task on every node. Retries are delayed, so that a brief election does not use up all attempts. */
     public static Generator everywhere(List<Task> tasks, int nodes) {
         return Generators.onEveryNode(tasks, nodes, MOST, TRIES, PAUSE);
     }
 
-    /** Each of these once, on any node. What fails is tried again there after a pause. */
+    /** Runs each task once, on any node. Failures are retried on the same node after a delay. */
     public static Generator somewhere(List<Task> tasks, int nodes) {
         return Generators.onEveryNode(tasks, nodes, tasks.size(), TRIES, PAUSE);
     }
@@ -107,7 +109,7 @@ public final class FinalReads implements Checker {
         Set<Object> unread = used(history);
         long used = unread.size();
         if (used == 0) {
-            return CheckResult.valid(name(), "no key was used, so none was read at the end");
+            return CheckResult.valid(name(), "no keys were used, so there were no final reads");
         }
         long read = 0;
         for (int position = quiet(history); position < history.size(); position++) {
@@ -126,13 +128,14 @@ public final class FinalReads implements Checker {
         details.put("reads", read);
         details.put("unreadKeys", unread.stream().limit(NAMED).toList());
         String reason = unread.isEmpty()
-                ? "all " + used + " keys were read at the end, by " + read + " reads"
-                : unread.size() + " of " + used + " keys were not read at the end, such as "
-                        + unread.iterator().next() + "; nobody would have seen a loss in them";
+                ? "the final phase read all keys (" + Amounts.count(used, "key") + ", " + Amounts.count(read, "read")
+                        + ")"
+                : "the final phase did not read " + Amounts.count(unread.size()) + " of " + Amounts.count(used, "key")
+                        + " (for example, " + unread.iterator().next() + "), so data loss there would go undetected";
         return CheckResult.of(name(), Verdict.VALID, reason, details);
     }
 
-    /** The position after the last operation that is no read of a client: from there on, nothing changes any more. */
+    /** Returns the index after the last operation that is not a client read. The state is constant from there on. */
     private int quiet(History history) {
         int position = history.size();
         while (position > 0) {

@@ -7,15 +7,15 @@ import io.schism.workloads.client.Session;
 import io.schism.workloads.client.Stores;
 import java.util.List;
 
-/** A workload for a system under test: each client uses one session. {@link io.schism.workloads.catalog.Workloads} lists them all. */
+/** A workload in which each client uses one session. {@link io.schism.workloads.catalog.Workloads} lists them all. */
 public interface SessionWorkload extends Workload {
-    /** What it does and what it can find, for the reference page. */
+    /** Returns the description shown in help and in the reference. */
     Description description();
 
     @Override
     List<Class<?>> needs();
 
-    /** A client on this session, which offers all that the workload {@link #needs} and is closed after the client. */
+    /** Creates a client on the session. The session has everything in {@link #needs} and is closed after the client. */
     Client client(Session session);
 
     @Override
@@ -25,7 +25,7 @@ public interface SessionWorkload extends Workload {
             if (session.ability(ability).isEmpty()) {
                 session.close();
                 throw new IllegalArgumentException("workload (" + name() + ") needs " + ability.getSimpleName()
-                        + ", which the system does not offer; choose another system or workload");
+                        + ", which the system does not support; choose another system or workload");
             }
         }
         Client client = client(session);
@@ -49,14 +49,14 @@ public interface SessionWorkload extends Workload {
     }
 
     /**
-     * A workload in words, as Markdown without the last full stop.
+     * The documentation of a workload. Each text is Markdown without a final period.
      *
-     * @param clients what clients do, after the word "clients"
-     * @param promise what the system must keep
-     * @param details how it works
-     * @param finds what a run can find
-     * @param misses what it cannot find; empty for a lesson
-     * @param unsent requests that users of a store send and this workload never does; empty for a lesson
+     * @param clients what the clients do, phrased to follow the word "clients"
+     * @param promise the guarantee that is checked
+     * @param details how the workload works
+     * @param finds the bugs that it can detect
+     * @param misses the bugs that it cannot detect; empty for a lesson
+     * @param unsent common store requests that it never sends; empty for a lesson
      * @param lesson whether the client has a deliberate bug, so that an invalid run says nothing about the system
      */
     record Description(
@@ -72,13 +72,13 @@ public interface SessionWorkload extends Workload {
             this(clients, promise, details, finds, misses, unsent, false);
         }
 
-        /** Of a workload with a mistake in its client. */
+        /** Describes a lesson: a workload whose client has a deliberate bug. */
         public static Description ofLesson(String clients, String promise, String details) {
             return new Description(
                     clients,
                     promise,
                     details,
-                    "nothing about the system. This is a lesson: the mistake is in the client, and every system is *invalid*, without any fault",
+                    "nothing about the system. This is a lesson: the bug is in the client, so the run is *invalid* on every system, even without faults",
                     "",
                     "",
                     true);

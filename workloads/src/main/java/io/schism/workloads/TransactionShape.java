@@ -1,14 +1,14 @@
 package io.schism.workloads;
 
 /**
- * What transactions are like. Immutable.
+ * The shape of generated transactions. Immutable.
  *
- * @param longest the most reads and writes in one
- * @param keys how many keys are in use at a time
- * @param writesPerKey after so many writes a key gives way to a new one
+ * @param longest the maximum number of reads and writes per transaction
+ * @param keys the number of keys that are active at a time
+ * @param writesPerKey the number of writes after which a key is replaced by a new one
  */
 public record TransactionShape(int longest, int keys, int writesPerKey) {
-    /** One to four reads and writes, six keys at a time, 64 writes to each. */
+    /** The default: one to four operations per transaction, six active keys, and 64 writes per key. */
     public static final TransactionShape USUAL = new TransactionShape(4, 6, 64);
 
     public TransactionShape {

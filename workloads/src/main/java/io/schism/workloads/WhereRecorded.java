@@ -8,11 +8,11 @@ import io.schism.checkers.history.Operation;
 import java.util.function.Predicate;
 
 /**
- * A checker for something that the workload's own client always records, and a history from elsewhere may lack. Such a history is left to
- * the workload's other checkers.
+ * Runs a checker only if the history contains the data it needs. The workload's own client always records that data,
+ * but an imported history may lack it and is then left to the other checkers.
  *
- * @param recorded whether an operation has what the checker needs
- * @param checker judges histories with at least one such operation
+ * @param recorded tests whether an operation has the required data
+ * @param checker the checker to run if at least one operation does
  */
 public record WhereRecorded(Predicate<Operation> recorded, Checker checker) implements Checker {
     @Override
@@ -24,6 +24,6 @@ public record WhereRecorded(Predicate<Operation> recorded, Checker checker) impl
     public CheckResult check(History history, Budget budget) {
         return history.operations().stream().anyMatch(recorded)
                 ? checker.check(history, budget)
-                : CheckResult.valid(name(), "the history does not record what this checker is about");
+                : CheckResult.valid(name(), "skipped: the history lacks the data that this checker needs");
     }
 }

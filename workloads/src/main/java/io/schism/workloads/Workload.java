@@ -17,14 +17,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A generator, a client and the checkers that belong together. Stateless: all that varies comes with the options. Each workload is a
- * package of its own with one public class, and is listed in {@link io.schism.workloads.catalog.Workloads}.
+ * Bundles a generator, a client and checkers. Implementations are stateless; all configuration comes from the options.
+ * Each workload has its own package with one public class, and is listed in
+ * {@link io.schism.workloads.catalog.Workloads}.
  */
 public interface Workload {
-    /** Short, stable name, as on the command line. */
+    /** Returns the stable name used on the command line. */
     String name();
 
-    /** The abilities that every session of the system must offer, such as {@link io.schism.workloads.client.Transactions}. */
+    /**
+     * Returns the capabilities that every session must have, such as {@link io.schism.workloads.client.Transactions}.
+     */
     default List<Class<?>> needs() {
         return List.of();
     }
@@ -32,75 +35,79 @@ public interface Workload {
     /**
      * Opens a client that is pinned to one node.
      *
-     * @param node number of the node, from 0
-     * @throws IllegalArgumentException when the system lacks an ability that the workload needs; the message names it
+     * @param node the zero-based node number
+     * @throws IllegalArgumentException if the system lacks a required capability; the message names it
      */
     Client open(Stores stores, int node);
 
-    /** Operations a second when nobody says another rate; 0 for as fast as it goes. */
+    /** Returns the default rate in operations per second, or 0 for no limit. */
     default double usualRate() {
         return 400;
     }
 
-    /** Processes for each node when nobody says another number. */
+    /** Returns the default number of processes per node. */
     default int usualProcesses() {
         return 4;
     }
 
-    /** How long clients wait for an answer when nobody says another time. */
+    /** Returns the default request timeout. */
     default Duration usualCallTimeout() {
         return Duration.ofSeconds(1);
     }
 
     /**
-     * Whether it asks one node for what was just written on another, so that old answers show if a node hears a little later than the others what they
-     * say.
+     * Returns whether the workload reads from one node what was just written on another, so that delaying a node's peer
+     * traffic exposes stale reads.
      */
     default boolean seeksOldAnswers() {
         return false;
     }
 
-    /** Whether its runs get {@code --faults targeted} when nobody names faults. */
+    /** Returns whether runs default to {@code --faults targeted}. */
     default boolean usuallyAimed() {
         return false;
     }
 
-    /** What it draws from the seed for a whole run, by name, values as JSON has them; nothing by default. {@code run.json} keeps it. */
+    /**
+     * Returns the run-wide parameters derived from the seed, as JSON values by name, for {@code run.json}. Empty by
+     * default.
+     */
     default Map<String, Object> drawn(WorkloadOptions options) {
         return Map.of();
     }
 
-    /** What the processes do, without rate and time limit. */
+    /** Returns the generator of the main phase, without rate or time limit. */
     Generator generator(WorkloadOptions options);
 
-    /** {@link #generator} at the rate and for the time of the options. */
+    /** Returns {@link #generator} limited to the rate and duration in the options. */
     default Generator pacedGenerator(WorkloadOptions options) {
         return Generators.timeLimit(options.timeLimit(), Generators.rate(options.rate(), generator(options)));
     }
 
     /**
-     * What the processes do after every fault is healed: final reads, for example. Nothing by default.
+     * Returns the generator of the final phase, which runs after all faults are healed, typically for final reads.
+     * Empty by default.
      *
-     * @param main the history so far, which tells what keys were used
+     * @param main the history of the main phase, which shows the keys that were used
      */
     default Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.nothing();
     }
 
-    /** The options that {@link #checkers} look at; none by default. */
+    /** Returns the options that {@link #checkers} uses. Empty by default. */
     default Set<CheckerOptions.Name> checkerOptions() {
         return Set.of();
     }
 
     /**
-     * What judges the promise that this workload is about, in a run and in a history from elsewhere; at least one.
+     * Returns the checkers of the workload's guarantee, for both runs and imported histories. Never empty.
      *
-     * @param options what {@code ./schism check} was told; a run is judged with the defaults
-     * @throws IllegalArgumentException when a value does not fit
+     * @param options the options of {@code schism check}; a run is checked with the defaults
+     * @throws IllegalArgumentException if an option has an invalid value
      */
     List<Checker> checkers(CheckerOptions options);
 
-    /** Returns {@link #checkers} and those that every run gets: statistics, availability and liveness. */
+    /** Returns {@link #checkers} plus the checkers of every run: statistics, availability and liveness. */
     default List<Checker> runCheckers(WorkloadOptions options, CheckerOptions given) {
         List<Checker> all = new ArrayList<>(checkers(given.withOwnRun(true)));
         all.add(new Statistics());

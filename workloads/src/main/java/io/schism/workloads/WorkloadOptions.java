@@ -7,18 +7,18 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * What a workload adapts to. Immutable; {@link #builder()} starts from ten processes on five nodes, 200 operations a second
- * for 30 s.
+ * The configuration of a workload. Immutable. {@link #builder()} defaults to ten processes on five nodes, at 200
+ * operations per second for 30 s.
  *
- * @param concurrency processes at a time
- * @param nodeNames names of the nodes; thread {@code i} talks to node {@code i mod nodes}
- * @param rate operations a second, all processes together; 0 means as fast as it goes
- * @param timeLimit how long the main part takes
- * @param seed where all chance comes from
- * @param operationsPerKey about how many operations a key lives for
- * @param leases whether the system has leases, for workloads that use them where they are there
- * @param transactions what transactions are like
- * @param extras what else the system takes, for workloads that send it where it is welcome
+ * @param concurrency the number of concurrent processes
+ * @param nodeNames the node names; thread {@code i} is connected to node {@code i mod nodes}
+ * @param rate the total operations per second, or 0 for no limit
+ * @param timeLimit the duration of the main phase
+ * @param seed the seed for all random choices
+ * @param operationsPerKey the approximate number of operations before a key is retired
+ * @param leases whether the system supports leases, for workloads that use them optionally
+ * @param transactions the shape of generated transactions
+ * @param extras the optional features that the system supports
  */
 public record WorkloadOptions(
         int concurrency,
@@ -30,7 +30,7 @@ public record WorkloadOptions(
         boolean leases,
         TransactionShape transactions,
         Set<Extra> extras) {
-    /** Seconds that a key lives unless its number of operations is set: longer than one fault of the default schedule. */
+    /** The default lifetime of a key in seconds, which is longer than one fault in the default schedule. */
     private static final int KEY_SECONDS = 8;
 
     public WorkloadOptions {
@@ -41,33 +41,33 @@ public record WorkloadOptions(
         extras = Set.copyOf(extras);
         if (!(rate >= 0) || rate > 1e9) {
             throw new IllegalArgumentException("rate (" + rate
-                    + ") must be between 0 and 1,000,000,000 operations a second; 0 means as fast as it goes");
+                    + ") must be between 0 and 1,000,000,000 operations per second; use 0 for no limit");
         }
         if (timeLimit.isNegative() || timeLimit.isZero()) {
             throw new IllegalArgumentException("time limit (" + timeLimit + ") must be positive");
         }
     }
 
-    /** Options to start from. */
+    /** Returns a builder with the default options. */
     public static Builder builder() {
         return new Builder();
     }
 
-    /** How many nodes there are. */
+    /** Returns the number of nodes. */
     public int nodes() {
         return nodeNames.size();
     }
 
     /**
-     * Threads that share a key where a workload has independent keys: two a node, or all when there are fewer.
+     * Returns the number of threads that share an independent key: two per node, or all threads if there are fewer.
      *
-     * @throws IllegalArgumentException when the concurrency cannot be divided into such groups
+     * @throws IllegalArgumentException if the concurrency cannot be divided into groups of that size
      */
     public int threadsPerKey() {
         int wanted = 2 * nodes();
         if (concurrency > wanted && concurrency % wanted != 0) {
             throw new IllegalArgumentException("concurrency (" + concurrency + ") must be a multiple of " + wanted
-                    + ", two processes a node for every key, or at most that");
+                    + " (two processes per node for each key), or less than that");
         }
         return Math.min(wanted, concurrency);
     }
@@ -78,7 +78,7 @@ public record WorkloadOptions(
         }
     }
 
-    /** Collects options; used by one thread. */
+    /** Builds {@link WorkloadOptions}. Not thread-safe. */
     public static final class Builder {
         private int concurrency = 10;
         private List<String> nodes = named(5);
@@ -92,7 +92,7 @@ public record WorkloadOptions(
 
         private Builder() {}
 
-        /** Processes at a time; 10 unless set. */
+        /** Sets the number of concurrent processes. Defaults to 10. */
         public Builder concurrency(int processes) {
             this.concurrency = processes;
             return this;
@@ -102,64 +102,64 @@ public record WorkloadOptions(
             return IntStream.rangeClosed(1, number).mapToObj(i -> "n" + i).toList();
         }
 
-        /** Nodes of the cluster, {@code n1}, {@code n2}, …; 5 unless set. */
+        /** Sets the number of nodes, which are named {@code n1}, {@code n2}, …. Defaults to 5. */
         public Builder nodes(int number) {
             return nodes(named(number));
         }
 
-        /** Names of the nodes of the cluster. */
+        /** Sets the node names. */
         public Builder nodes(List<String> names) {
             this.nodes = names;
             return this;
         }
 
-        /** Operations a second, all processes together, 0 for as fast as it goes; 200 unless set. */
+        /** Sets the total operations per second, or 0 for no limit. Defaults to 200. */
         public Builder rate(double operationsPerSecond) {
             this.rate = operationsPerSecond;
             return this;
         }
 
-        /** How long the main part takes; 30 s unless set. */
+        /** Sets the duration of the main phase. Defaults to 30 s. */
         public Builder timeLimit(Duration duration) {
             this.timeLimit = duration;
             return this;
         }
 
-        /** Where all chance comes from; 0 unless set. */
+        /** Sets the seed for all random choices. Defaults to 0. */
         public Builder seed(long number) {
             this.seed = number;
             return this;
         }
 
-        /** About how many operations a key lives for; unless set, those of eight seconds at the given rate, between 100 and 2,000. */
+        /** Sets the approximate number of operations per key. Defaults to 8 s of operations, clamped to 100–2,000. */
         public Builder operationsPerKey(int operations) {
             positive("operationsPerKey", operations);
             this.operationsPerKey = operations;
             return this;
         }
 
-        /** Whether the system has leases; not unless set. */
+        /** Sets whether the system supports leases. Defaults to false. */
         public Builder leases(boolean offered) {
             this.leases = offered;
             return this;
         }
 
-        /** What transactions are like; {@link TransactionShape#USUAL} unless set. */
+        /** Sets the shape of generated transactions. Defaults to {@link TransactionShape#USUAL}. */
         public Builder transactions(TransactionShape shape) {
             this.transactions = shape;
             return this;
         }
 
-        /** What else the system takes; nothing unless set. */
+        /** Sets the optional features that the system supports. Defaults to none. */
         public Builder extras(Set<Extra> welcome) {
             this.extras = welcome;
             return this;
         }
 
         /**
-         * The options.
+         * Builds the options.
          *
-         * @throws IllegalArgumentException when one of them is out of its range; the message names it
+         * @throws IllegalArgumentException if an option is out of range; the message names it
          */
         public WorkloadOptions build() {
             int keyLife = operationsPerKey > 0 ? operationsPerKey : keyLife();

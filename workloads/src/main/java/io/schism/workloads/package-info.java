@@ -1,6 +1,6 @@
 /**
- * Workloads: a {@link io.schism.workloads.Workload} is a generator, a client and checkers that belong together, adapted to
- * {@link io.schism.workloads.WorkloadOptions}.
+ * Defines workloads. A {@link io.schism.workloads.Workload} bundles a generator, a client and checkers, and is
+ * configured by {@link io.schism.workloads.WorkloadOptions}.
  */
 @NullMarked
 package io.schism.workloads;

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A store in memory that is always right; tests put their own bugs in front of it. */
+/** A correct in-memory store. Tests wrap it to seed bugs. */
 public final class MemoryStores implements Stores, KeyValue {
     private final Map<String, String> values = new ConcurrentHashMap<>();
     private final int nodes;
 
-    /** An empty store. */
+    /** Creates an empty store. */
     public MemoryStores(int nodes) {
         this.nodes = nodes;
     }
@@ -27,7 +27,7 @@ public final class MemoryStores implements Stores, KeyValue {
         return session(this);
     }
 
-    /** A session that offers this store. */
+    /** Returns a session that exposes the given store. */
     public static Session session(KeyValue store) {
         return new Session() {
             @Override

@@ -15,30 +15,41 @@ import io.schism.workloads.client.Stores;
 import io.schism.workloads.generate.Generator;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
+import io.schism.workloads.memory.RedGates;
 import io.schism.workloads.memory.Rehearsal;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The red gate of every workload: a bug in the store is convicted, and the same run without it passes. */
+/** Seeded-bug tests for every workload: each bug in the store is detected, and the control run passes. */
 @Timeout(120)
 class WorkloadGateTest {
+    static Stream<String> workloads() {
+        return RedGates.workloads();
+    }
+
+    static Stream<Arguments> bugs() {
+        return RedGates.bugs();
+    }
+
     @ParameterizedTest
-    @MethodSource("io.schism.workloads.memory.RedGates#workloads")
+    @MethodSource("workloads")
     void isValidWhenTheStoreKeepsItsPromises(String workload) {
         CheckResult result = Rehearsal.verdict(Workloads.named(workload), MemoryCluster.with(Bug.NONE));
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
     }
 
     @ParameterizedTest
-    @MethodSource("io.schism.workloads.memory.RedGates#bugs")
+    @MethodSource("bugs")
     void isInvalidWhenTheStoreHasTheBug(String workload, Bug bug) {
         CheckResult result = Rehearsal.verdict(Workloads.named(workload), MemoryCluster.with(bug));
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
@@ -144,7 +155,7 @@ class WorkloadGateTest {
                         .operations());
     }
 
-    /** A workload that does nothing at the end. */
+    /** Wraps a workload and omits its final phase. */
     private record WithoutEnd(Workload inner) implements Workload {
         @Override
         public String name() {

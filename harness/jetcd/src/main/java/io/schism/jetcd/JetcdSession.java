@@ -6,7 +6,7 @@ import io.schism.workloads.client.Transactions;
 import java.time.Duration;
 import java.util.Optional;
 
-/** One client of jetcd. */
+/** A session backed by one jetcd client. */
 final class JetcdSession implements Session {
     private final Client client;
     private final Transactions transactions;

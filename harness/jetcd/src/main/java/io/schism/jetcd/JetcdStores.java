@@ -11,14 +11,14 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Clients of jetcd 0.8.2 with default options. Each client knows all members and uses them in turn. It retries a call that ended with
- * {@code UNAVAILABLE}, up to twice, after half a second and then a second, although the first attempt may have been executed. Loaded by
- * reflection; safe for several threads.
+ * Opens sessions on jetcd 0.8.2 clients with default options. Each client balances round-robin across all members. It
+ * retries a call that failed with {@code UNAVAILABLE} up to twice (after 500 ms, then 1 s), even though the first
+ * attempt may have been applied. Loaded by reflection. Thread-safe.
  */
 public final class JetcdStores implements Stores {
     /**
-     * Silences stack traces about calls that arrive while a channel is closing; they are harmless. The field keeps the logger alive, because
-     * otherwise it would be collected and forget its level.
+     * The gRPC logger that prints harmless stack traces for calls on a closing channel. Held in a field because an
+     * unreferenced logger is garbage collected and loses its level.
      */
     private static final Logger CLOSING = Logger.getLogger("io.grpc.internal.ManagedChannelImpl");
 
@@ -31,11 +31,11 @@ public final class JetcdStores implements Stores {
     private final boolean retries;
 
     /**
-     * Clients of these members.
+     * Creates a session factory for a cluster.
      *
      * @param endpoints {@code http://host:port} of every member
-     * @param deadline how long to wait for an answer; jetcd itself would wait for ever
-     * @param retries whether to retry as released; without retries, the healthy twin, each call is attempted once
+     * @param deadline the request timeout; jetcd has none of its own
+     * @param retries true to retry as the release does; false to attempt each call once, for the control run
      */
     public JetcdStores(List<String> endpoints, Duration deadline, boolean retries) {
         this.endpoints = List.copyOf(endpoints);

@@ -39,8 +39,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Transactions through jetcd. Its answers are taken as they are, as its users do. An error never means that the transaction failed: even if the
- * last attempt was refused, an earlier one may have been executed.
+ * Runs transactions through jetcd and trusts its responses, as an application would. Every error is indeterminate: even
+ * if the last attempt was rejected, an earlier one may have been applied.
  */
 final class JetcdTransactions implements Transactions {
     private static final PutOption WITH_PREVIOUS =
@@ -96,10 +96,10 @@ final class JetcdTransactions implements Transactions {
                     .commit()
                     .get(deadline.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new StoreException(Kind.TIMEOUT, "no answer within " + deadline.toMillis() + " ms", e);
+            throw new StoreException(Kind.TIMEOUT, "no response within " + deadline.toMillis() + " ms", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StoreException(Kind.OTHER, "interrupted while waiting for the answer", e);
+            throw new StoreException(Kind.OTHER, "interrupted while waiting for the response", e);
         } catch (ExecutionException e) {
             Status status = Status.fromThrowable(e);
             Kind kind = status.getCode() == Status.Code.UNAVAILABLE ? Kind.UNAVAILABLE : Kind.OTHER;
@@ -132,7 +132,7 @@ final class JetcdTransactions implements Transactions {
                     case VERSION -> CmpTarget.version((Long) comparison.operand());
                     case CREATED -> CmpTarget.createRevision((Long) comparison.operand());
                     case MODIFIED -> CmpTarget.modRevision((Long) comparison.operand());
-                    case KEY -> throw new IllegalArgumentException("keys are not compared");
+                    case KEY -> throw new IllegalArgumentException("the key column cannot be used in a comparison");
                 };
         Cmp.Op sign =
                 switch (comparison.sign()) {

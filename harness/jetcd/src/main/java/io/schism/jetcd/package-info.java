@@ -1,6 +1,6 @@
 /**
- * jetcd 0.8.2 as its users have it. The harness loads {@link io.schism.jetcd.JetcdStores} in a class loader of its own, which shares only
- * {@code io.schism.workloads.client} with the rest, and the requests and answers in it.
+ * Adapter for the unmodified jetcd 0.8.2 release. The harness loads {@link io.schism.jetcd.JetcdStores} in an isolated
+ * class loader that shares only {@code io.schism.workloads.client} and the request and response types that it uses.
  */
 @NullMarked
 package io.schism.jetcd;

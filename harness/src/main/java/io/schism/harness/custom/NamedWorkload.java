@@ -91,7 +91,7 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
             if (!(answer instanceof Boolean replaced)) {
                 throw new IllegalArgumentException("cas must return true or false, not " + answer);
             }
-            return replaced ? Outcome.ok(invocation.value()) : Outcome.fail("the value was another");
+            return replaced ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
         }
         return Outcome.ok(ANSWERED.contains(invocation.f()) ? answer : invocation.value());
     }

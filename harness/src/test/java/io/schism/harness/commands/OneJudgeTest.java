@@ -15,14 +15,17 @@ import io.schism.workloads.Workload;
 import io.schism.workloads.catalog.Workloads;
 import io.schism.workloads.memory.Bug;
 import io.schism.workloads.memory.MemoryCluster;
+import io.schism.workloads.memory.RedGates;
 import io.schism.workloads.memory.Rehearsal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -43,7 +46,7 @@ class OneJudgeTest {
     }
 
     @ParameterizedTest
-    @MethodSource("io.schism.workloads.memory.RedGates#bugs")
+    @MethodSource("bugs")
     void agreesOnAStoreWithABug(String workload, Bug bug) throws IOException {
         JsonNode judged = judgedBothWays(workload, play(workload, bug));
 
@@ -108,5 +111,9 @@ class OneJudgeTest {
         CommandRun run = CommandRun.of(arguments);
         assertThat(run.err()).isEmpty();
         return new ObjectMapper().readTree(run.out());
+    }
+
+    static Stream<Arguments> bugs() {
+        return RedGates.bugs();
     }
 }

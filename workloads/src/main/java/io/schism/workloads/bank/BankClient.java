@@ -19,10 +19,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * Moves money, and reads all accounts in one transaction. An account that the store has no key for holds what every account begins with, so
- * nothing needs to be set up.
+ * Transfers money between accounts and reads all balances in one transaction. A missing key counts as the initial
+ * balance, so no setup is needed.
  *
- * @param guarded whether a transfer fails when somebody else has written one of its accounts since they were read
+ * @param guarded whether a transfer fails if either account was modified after it was read
  */
 record BankClient(Transactions transactions, boolean guarded) implements Client {
     static final int ACCOUNTS = 8;
@@ -42,7 +42,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
                 IntStream.range(0, ACCOUNTS).mapToObj(BankClient::key).toList());
         Map<String, Object> balances = new TreeMap<>();
         for (int account = 0; account < ACCOUNTS; account++) {
-            // What is not a number is for the checker to complain about.
+            // Pass non-numeric values through, so that the checker reports them.
             balances.put(
                     String.valueOf(account),
                     read.get(account).map(found -> Numbers.of(found.value())).orElse(AT_FIRST));
@@ -50,7 +50,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
         return balances;
     }
 
-    /** The guards compare revisions, not balances: a balance may come back. */
+    /** Transfers money. The guards compare revisions instead of balances to avoid the ABA problem. */
     private Outcome transfer(Map<?, ?> transfer) {
         String from = key(field(transfer, "from"));
         String to = key(field(transfer, "to"));
@@ -58,7 +58,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
         List<Optional<Versioned>> read = StoreException.harmless(() -> transactions.get(List.of(from, to)));
         long left = balance(read.get(0)) - amount;
         if (left < 0) {
-            return Outcome.fail("not enough money");
+            return Outcome.fail("insufficient funds");
         }
         List<Comparison> guards = guarded
                 ? List.of(Transactions.unchanged(from, read.get(0)), Transactions.unchanged(to, read.get(1)))
@@ -66,7 +66,7 @@ record BankClient(Transactions transactions, boolean guarded) implements Client 
         List<StoreRequest> puts = List.of(
                 new Put(from, String.valueOf(left)), new Put(to, String.valueOf(balance(read.get(1)) + amount)));
         boolean done = transactions.run(new Txn(guards, puts)).succeeded();
-        return done ? Outcome.ok(transfer) : Outcome.conflict("another was faster");
+        return done ? Outcome.ok(transfer) : Outcome.conflict("concurrent update");
     }
 
     private static Object field(Map<?, ?> transfer, String name) {

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Moves money between accounts. */
+/** Transfers money between accounts and checks that the total is preserved. */
 public final class BankWorkload implements SessionWorkload {
     static final String TRANSFER = "transfer";
     static final String READ = "read";
@@ -32,12 +32,12 @@ public final class BankWorkload implements SessionWorkload {
         this.guarded = guarded;
     }
 
-    /** By transactions that fail if somebody else has changed the accounts. */
+    /** Returns the {@code bank} workload, whose transfers fail if an account was modified concurrently. */
     public static BankWorkload guarded() {
         return new BankWorkload(true);
     }
 
-    /** As a beginner does it. Expected to be invalid on every system: the mistake is in the client. */
+    /** Returns the {@code bank-naive} lesson, whose unguarded transfers make it invalid on every system. */
     public static BankWorkload naive() {
         return new BankWorkload(false);
     }
@@ -51,17 +51,17 @@ public final class BankWorkload implements SessionWorkload {
     public Description description() {
         return guarded
                 ? new Description(
-                        "move money between accounts by guarded transactions, and read all accounts at once",
-                        "the total stays the same, no balance is negative, and acknowledged transfers take place",
-                        "A transfer reads two balances and writes the new ones only if neither has changed since",
-                        "partly executed transactions, lost updates, and reads that mix two points in time",
-                        "stale reads: an old total is correct too",
-                        "deletions, old revisions, leases, watches")
+                        "transfer money between accounts in guarded transactions, and read all balances at once",
+                        "the total is constant, no balance is negative, and acknowledged transfers take effect",
+                        "A transfer reads two balances and writes the new ones only if neither has changed since the read",
+                        "partially applied transactions, lost updates, and read skew",
+                        "stale reads, because an old snapshot has the correct total too",
+                        "deletes, historical reads, leases, watches")
                 : Description.ofLesson(
-                        "move money by reading two balances, then writing two new ones without a guard",
+                        "transfer money by reading two balances and writing two new ones without a guard",
                         "the same as for `bank`",
-                        "Each request is atomic, but the transfer is not: it overwrites changes that others made between its read and its write. If a run"
-                                + " is valid, too few transfers overlapped");
+                        "Each request is atomic, but the transfer is not: it overwrites changes made between its read and its"
+                                + " write. A valid run only means that too few transfers overlapped");
     }
 
     @Override
@@ -74,13 +74,13 @@ public final class BankWorkload implements SessionWorkload {
         return new BankClient(session.need(Transactions.class), guarded);
     }
 
-    /** One read comes before all transfers, and so tells the checker how much money there is. */
+    /** Starts with one successful read, from which the checker learns the total balance. */
     @Override
     public Generator generator(WorkloadOptions options) {
         return Generators.phases(Generators.untilOk(Generators.always(READ_ALL)), mixed());
     }
 
-    /** As many transfers between two different accounts as reads. */
+    /** Returns an even mix of reads and transfers between two distinct accounts. */
     private static Generator mixed() {
         return Generators.repeat(random -> {
             if (random.nextBoolean()) {

@@ -21,7 +21,7 @@ import io.schism.workloads.watch.WatchWorkload;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** All workloads. */
+/** The catalog of built-in workloads. */
 public final class Workloads {
     private static final List<SessionWorkload> ALL = List.of(
             new RegisterWorkload(),
@@ -53,15 +53,15 @@ public final class Workloads {
 
     private Workloads() {}
 
-    /** Every workload, in the order in which they are presented. */
+    /** Returns all workloads in display order. */
     public static List<SessionWorkload> all() {
         return ALL;
     }
 
     /**
-     * The workload of this name.
+     * Returns the workload with the given name.
      *
-     * @throws IllegalArgumentException when there is none; the message lists those there are
+     * @throws IllegalArgumentException if the name is unknown; the message lists the valid names
      */
     public static SessionWorkload named(String name) {
         return ALL.stream()

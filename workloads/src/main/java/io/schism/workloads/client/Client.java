@@ -3,25 +3,26 @@ package io.schism.workloads.client;
 import io.schism.checkers.history.Operation;
 
 /**
- * Does what a workload's generator asks for. Used by one thread at a time, but {@link #close()} may come from another while a call hangs.
+ * Executes the operations of a workload. Not thread-safe, except that {@link #close()} may be called from another
+ * thread while a call is blocked.
  */
 public interface Client extends AutoCloseable {
     /**
-     * Does the operation once and waits for its end.
+     * Executes the operation once and waits for it to complete.
      *
-     * @return what happened
-     * @throws StoreException when the call failed; {@link Outcome#of} decides what that means, so clients do not catch it
+     * @return the outcome
+     * @throws StoreException if the call fails; clients need not catch it, because {@link Outcome#of} classifies it
      */
     Outcome invoke(Operation invocation);
 
-    /** True when the operation cannot change anything, so that any error is a definite failure. */
+    /** Returns whether the operation has no side effects, which makes any store error a definite failure. */
     boolean readOnly(Operation invocation);
 
-    /** Ends what the client has open; nothing by default. */
+    /** Releases the client's resources. Does nothing by default. */
     @Override
     default void close() {}
 
-    /** What to throw for an operation that no generator of the workload makes. */
+    /** Returns the exception to throw for an operation that the workload does not define. */
     static IllegalArgumentException unknown(Operation invocation) {
         return new IllegalArgumentException("this workload has no operation '" + invocation.f() + "'");
     }

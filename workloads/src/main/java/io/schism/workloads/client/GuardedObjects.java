@@ -13,50 +13,51 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Objects as Kubernetes writes them: each write names the revision at which its client knows the object, and does nothing when that is no longer the
- * newest. All throw {@link StoreException}.
+ * Writes objects with optimistic concurrency control, as Kubernetes does. Each write names the revision at which the
+ * client last saw the object, and has no effect if the object has changed since. All methods throw
+ * {@link StoreException} on failure.
  */
 public interface GuardedObjects {
     /**
-     * Writes an object unless there is one.
+     * Creates an object unless it already exists.
      *
-     * @param lease the lease it goes with, or 0 for none
+     * @param lease the lease to attach, or 0 for none
      */
     Attempt create(String key, String value, long lease);
 
-    /** Replaces the object that was written at this revision. */
+    /** Replaces the object if its mod_revision is {@code expected}. */
     Attempt update(String key, String value, long expected);
 
-    /** Removes the object that was written at this revision. */
+    /** Deletes the object if its mod_revision is {@code expected}. */
     Attempt delete(String key, long expected);
 
-    /** The newest revision of the store, asked for by reading what these objects' keys begin with. */
+    /** Returns the store's current revision, by reading the prefix as a key. */
     long newest(String prefix);
 
     /**
-     * What came of a write.
+     * The result of a guarded write.
      *
-     * @param done whether it was done; false is definite
-     * @param revision at which it was done; 0 when it was not
-     * @param found when an update or a delete was not done: the object that is there instead, or empty when there is none
+     * @param done whether the write was applied; false is a definite failure
+     * @param revision the revision of the write, or 0 if it was not applied
+     * @param found after a failed update or delete, the current object, or empty if there is none
      */
     record Attempt(boolean done, long revision, Optional<Versioned> found) {
         public Attempt {
             Objects.requireNonNull(found, "found");
         }
 
-        /** It was done. */
+        /** Returns the result of a write that was applied. */
         public static Attempt done(long revision) {
             return new Attempt(true, revision, Optional.empty());
         }
 
-        /** It was not done, because of what is there. */
+        /** Returns the result of a write whose guard failed. */
         public static Attempt refused(Optional<Versioned> found) {
             return new Attempt(false, 0, found);
         }
     }
 
-    /** The objects in a store, written as an API server writes them: each by one transaction. */
+    /** Implements each write as one transaction, as a Kubernetes API server does. */
     static GuardedObjects in(Transactions store) {
         return new GuardedObjects() {
             @Override

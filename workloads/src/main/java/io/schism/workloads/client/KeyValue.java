@@ -7,30 +7,30 @@ import io.schism.checkers.replay.StoreRequest;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Single-key operations. All throw {@link StoreException}. */
+/** Single-key operations. All methods throw {@link StoreException} on failure. */
 public interface KeyValue {
-    /** The value of the key, or empty when it has none. */
+    /** Returns the value of the key, or empty if the key does not exist. */
     Optional<Versioned> get(String key);
 
-    /** Writes the value; returns the revision of the write, or 0 when the system does not say. */
+    /** Writes the value and returns the revision of the write, or 0 if the system does not report one. */
     long put(String key, String value);
 
-    /** Writes {@code replacement} if the key's value is {@code expected}; returns whether it did. False is definite. */
+    /** Writes {@code replacement} if the current value is {@code expected}. A result of false is a definite failure. */
     boolean compareAndSet(String key, String expected, String replacement);
 
     /**
-     * A value and where it stands.
+     * A value with its metadata.
      *
-     * @param version how many times the key was written, from 1; 0 when the system does not say
-     * @param revision position of the write in the whole store's history; 0 when the system does not say
+     * @param version the number of writes to the key, starting at 1, or 0 if the system does not report it
+     * @param revision the revision of the last write (mod_revision), or 0 if the system does not report it
      */
     record Versioned(String value, long version, long revision) {
-        /** That of a key which exists. */
+        /** Converts the entry of an existing key. */
         public static Versioned of(Entry entry) {
             return new Versioned(Objects.requireNonNull(entry.value(), "value"), entry.version(), entry.modified());
         }
 
-        /** What a {@link StoreRequest.Get} of one key has found. */
+        /** Extracts the value from the response to a single-key {@link StoreRequest.Get}. */
         public static Optional<Versioned> read(StoreAnswer answer) {
             return ((Found) answer).entries().stream().findFirst().map(Versioned::of);
         }

@@ -6,37 +6,40 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Keys that go away by themselves. All throw {@link StoreException}; a lease that is gone is {@link StoreException.Kind#NOT_FOUND}. */
+/**
+ * Leases, whose keys are deleted when they expire. All methods throw {@link StoreException} on failure, with
+ * {@link StoreException.Kind#NOT_FOUND} for an expired or revoked lease.
+ */
 public interface Leases {
-    /** Grants a lease; systems count in whole seconds and may grant more than was asked for. */
+    /** Grants a lease. Systems count in whole seconds and may grant a longer TTL than requested. */
     Lease grant(Duration timeToLive);
 
-    /** Keeps it alive once; returns the time it now has. One attempt. */
+    /** Sends one keep-alive, without retries, and returns the new TTL. */
     Duration keepAlive(long lease);
 
-    /** Ends it, and with it all keys attached. */
+    /** Revokes the lease and deletes its keys. */
     void revoke(long lease);
 
-    /** Writes a key that goes when the lease goes. */
+    /** Writes a key that is attached to the lease. */
     void put(String key, String value, long lease);
 
     /**
-     * Grants leases of these numbers, all at the same time.
+     * Grants leases with the given IDs concurrently.
      *
-     * @throws StoreException when one of them was not granted; others may have been
+     * @throws StoreException if any grant fails; the others may have succeeded
      */
     void grantAll(List<Long> leases, Duration timeToLive);
 
-    /** Keeps them alive once, all at the same time. */
+    /** Sends one keep-alive for each lease concurrently. */
     Renewal keepAliveAll(List<Long> leases);
 
-    /** Ends them, all at the same time; those that are gone already are no error. */
+    /** Revokes the leases concurrently, ignoring those that no longer exist. */
     Stand revokeAll(List<Long> leases);
 
     /**
-     * Leases were renewed.
+     * The result of a batch of keep-alives.
      *
-     * @param gone those that were not, because they had ended
+     * @param gone the leases that had already expired or been revoked
      */
     record Renewal(Set<Long> gone, Stand stand) {
         public Renewal {
@@ -45,23 +48,23 @@ public interface Leases {
     }
 
     /**
-     * Where the store stood when it answered.
+     * The state of the store when it responded.
      *
-     * @param term of the leader; 0 when that is not known, or changed meanwhile
-     * @param revision position in the store's history
+     * @param term the leader's term, or 0 if it is unknown or changed during the batch
+     * @param revision the store's revision
      */
     record Stand(long term, long revision) {
-        /** As the checker of leases reads it from a completion; more can be put into it. */
+        /** Returns a mutable map in the form that the lease checker reads from a completion. */
         public Map<String, Object> json() {
             return new TreeMap<>(Map.of("at", revision, "term", term));
         }
     }
 
     /**
-     * A lease.
+     * A granted lease.
      *
-     * @param id its number
-     * @param timeToLive the time it was granted
+     * @param id the lease ID
+     * @param timeToLive the granted TTL
      */
     record Lease(long id, Duration timeToLive) {}
 }

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Locks with fencing tokens, on top of transactions: a lock is a key, its token the revision that wrote it, so each token is greater than all
- * earlier ones. A lock cannot stop a holder that was paused; a resource that refuses old tokens can. All throw {@link StoreException}. As safe for
- * threads as the transactions are.
+ * Locks with fencing tokens, built on transactions. A lock is a key and its token is the revision that wrote it, so
+ * tokens strictly increase. A lock cannot stop a paused holder; only a resource that rejects stale tokens can. All
+ * methods throw {@link StoreException} on failure. Thread-safe if the underlying {@link Transactions} is.
  */
 public final class Locks {
     private final Transactions transactions;
@@ -22,38 +22,38 @@ public final class Locks {
     }
 
     /**
-     * Takes the lock when it is free; does not wait.
+     * Acquires the lock if it is free, without waiting.
      *
-     * @param lease the lease the lock ends with, or 0 for none
-     * @return the token, or empty when somebody holds it
+     * @param lease the lease to attach the lock to, or 0 for none
+     * @return the token, or empty if the lock is held
      */
     public OptionalLong tryLock(String name, String owner, long lease) {
         return token(transactions.run(Txn.of(new Put(name, owner, lease, false)).onlyIf(Comparison.absent(name))));
     }
 
-    /** Takes the lock from whoever holds it; returns the token. */
+    /** Acquires the lock unconditionally, displacing any holder, and returns the token. */
     public long takeOver(String name, String owner) {
         return transactions.run(Txn.of(new Put(name, owner))).position();
     }
 
     /**
-     * Takes the lock from a holder that is believed dead.
+     * Takes over the lock from a holder that is presumed dead.
      *
      * @param dead the token of that holder
-     * @return the token, or empty when that holder does not have the lock any more
+     * @return the new token, or empty if that holder no longer has the lock
      */
     public OptionalLong takeOver(String name, String owner, long dead) {
         return token(transactions.run(Txn.of(new Put(name, owner)).onlyIf(Comparison.writtenAt(name, dead))));
     }
 
-    /** Gives the lock back; false when this token does not hold it any more. */
+    /** Releases the lock. Returns false if it is no longer held with this token. */
     public boolean release(String name, long token) {
         return transactions
                 .run(Txn.of(new Delete(name)).onlyIf(Comparison.writtenAt(name, token)))
                 .succeeded();
     }
 
-    /** Who holds it. */
+    /** Returns the current holder, or empty if the lock is free. */
     public Optional<Holder> holder(String name) {
         return transactions.get(name).map(value -> new Holder(value.value(), value.revision()));
     }
@@ -63,10 +63,10 @@ public final class Locks {
     }
 
     /**
-     * Who holds a lock.
+     * The holder of a lock.
      *
-     * @param owner as given when it was taken
-     * @param token the token it was taken with
+     * @param owner the name given when the lock was acquired
+     * @param token the holder's fencing token
      */
     public record Holder(String owner, long token) {}
 }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Integers as workloads keep them in a store: in decimal, lists with one space between. */
+/** Encodes integers as store values: in decimal, with list elements separated by a space. */
 public final class Numbers {
     private Numbers() {}
 
-    /** The number, or the text itself when it is none, so that the checker sees what nobody wrote. */
+    /** Parses a number. Returns non-numeric text unchanged, so that the checker sees the corrupt value. */
     public static Object of(String text) {
         try {
             return Long.valueOf(text);
@@ -18,12 +18,12 @@ public final class Numbers {
         }
     }
 
-    /** The number that was read, or null for a key without value. */
+    /** Returns the number that was read, or null if the key does not exist. */
     public static @Nullable Object orNull(Optional<KeyValue.Versioned> read) {
         return read.map(found -> of(found.value())).orElse(null);
     }
 
-    /** The numbers of a list; none for a key without value. */
+    /** Returns the list that was read, or an empty list if the key does not exist. */
     public static List<Object> list(Optional<KeyValue.Versioned> read) {
         return read.filter(found -> !found.value().isEmpty())
                 .map(found ->
@@ -31,7 +31,7 @@ public final class Numbers {
                 .orElse(List.of());
     }
 
-    /** A list as it is kept: what was read, and the element behind it. */
+    /** Returns the encoded list with the element appended. */
     public static String extended(Optional<KeyValue.Versioned> read, Object element) {
         return read.map(KeyValue.Versioned::value)
                 .filter(before -> !before.isEmpty())

@@ -7,14 +7,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a call ended. This is the one place where errors become outcomes. Immutable.
+ * The outcome of a call. All errors are classified here. Immutable.
  *
  * @param type {@code OK}, {@code FAIL} or {@code INFO}
- * @param value the result of an {@code OK}, or what an {@code INFO} tried to do when that is known. When it is null and the type is not {@code OK},
- *     the completion keeps the value of its invocation
- * @param error why it is not {@code OK}, or null
- * @param errorKind the kind of the error, or null without one; programs use this and never the text
- * @param refused whether it failed because the node did not serve, so that it is no use to ask it again at once
+ * @param value the result of an {@code OK}, or what an {@code INFO} attempted, if known. If it is null and the type is
+ *     not {@code OK}, the completion keeps the value of its invocation
+ * @param error the error message, or null for {@code OK}
+ * @param errorKind the kind of the error, or null for {@code OK}; code must use this instead of the message
+ * @param refused whether the call failed because the node was unavailable, in which case the caller should back off
  */
 public record Outcome(
         Operation.Type type,
@@ -28,12 +28,12 @@ public record Outcome(
         }
     }
 
-    /** It took effect. */
+    /** Returns a successful outcome. */
     public static Outcome ok(@Nullable Object value) {
         return new Outcome(Operation.Type.OK, value, null, null, false);
     }
 
-    /** It did not take effect and never will. */
+    /** Returns a failed precondition: the operation did not take effect and never will. */
     public static Outcome fail(String error) {
         return fail(ErrorKind.PRECONDITION_FAILED, error);
     }
@@ -48,17 +48,17 @@ public record Outcome(
         return fail(ErrorKind.CONFLICT, error);
     }
 
-    /** The client knew by itself that it could not succeed, and asked no node. It says nothing of whether nodes serve. */
+    /** Returns a failure that the client decided without sending a request. It says nothing about availability. */
     public static Outcome unasked(String error) {
-        return fail(ErrorKind.SKIPPED, "not asked: " + error);
+        return fail(ErrorKind.SKIPPED, "skipped: " + error);
     }
 
-    /** It did not take effect and never will, because the node did not serve it. */
+    /** Returns a definite failure caused by a node that did not serve the request. */
     public static Outcome refused(ErrorKind kind, String error) {
         return new Outcome(Operation.Type.FAIL, null, Objects.requireNonNull(error, "error"), kind, true);
     }
 
-    /** Nobody knows. */
+    /** Returns an indeterminate outcome: the operation may or may not have taken effect. */
     public static Outcome info(String error) {
         return info(ErrorKind.UNCLASSIFIED, error);
     }
@@ -68,23 +68,23 @@ public record Outcome(
         return new Outcome(Operation.Type.INFO, null, Objects.requireNonNull(error, "error"), kind, false);
     }
 
-    /** The same, with what it tried to do. */
+    /** Returns a copy that records the value that the operation attempted. */
     public Outcome about(Object what) {
         return new Outcome(type, Objects.requireNonNull(what, "what"), error, errorKind, refused);
     }
 
     /**
-     * What an error means.
+     * Classifies an error.
      *
      * <table>
-     * <caption>The table</caption>
-     * <tr><th>error</th><th>read-only operation</th><th>any other</th></tr>
+     * <caption>Outcome by error and operation</caption>
+     * <tr><th>error</th><th>read-only operation</th><th>other operation</th></tr>
      * <tr><td>{@link StoreException} that is {@link StoreException#definite definite}</td><td>fail</td><td>fail</td></tr>
      * <tr><td>any other {@link StoreException}</td><td>fail</td><td>info</td></tr>
-     * <tr><td>anything else that is thrown</td><td>info</td><td>info</td></tr>
+     * <tr><td>any other exception</td><td>info</td><td>info</td></tr>
      * </table>
      *
-     * <p>The last row holds for reads too: an unexpected error does not say how far the call came.
+     * <p>The last row applies to reads too, because an unexpected error does not show how far the call got.
      */
     public static Outcome of(Throwable thrown, boolean readOnly) {
         if (!(thrown instanceof StoreException store)) {
@@ -95,7 +95,7 @@ public record Outcome(
         return readOnly || store.definite() ? refused(kind, error) : info(kind, error);
     }
 
-    /** Whether a recorded completion failed with this kind of {@link StoreException}. */
+    /** Returns whether a recorded completion has the given kind of {@link StoreException}. */
     public static boolean failedWith(StoreException.Kind kind, Operation completion) {
         return completion.errorKind() == kind.errorKind();
     }

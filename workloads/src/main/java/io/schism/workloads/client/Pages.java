@@ -1,20 +1,20 @@
 package io.schism.workloads.client;
 
-/** Lists in parts. All throw {@link StoreException}. */
+/** Paginated range reads. All methods throw {@link StoreException} on failure. */
 public interface Pages {
     /**
-     * One page of a list: up to so many keys that begin so, in order of key.
+     * Returns up to {@code limit} keys with the prefix, in key order.
      *
-     * @param after the last key of the page before, or an empty text for the first page
-     * @param revision the revision of the first page, or 0 for the newest state
+     * @param after the last key of the previous page, or an empty string for the first page
+     * @param revision the revision of the first page, or 0 for the latest revision
      */
     Page page(String prefix, String after, int limit, long revision);
 
     /**
-     * One page.
+     * One page of a list.
      *
-     * @param view what was on it; its revision is that of the store when it answered, which is later than the one asked for
-     * @param more whether there are more
+     * @param view the entries; its revision is the store's current one, which may be later than the requested one
+     * @param more whether more pages follow
      */
     record Page(Ranges.View view, boolean more) {}
 }

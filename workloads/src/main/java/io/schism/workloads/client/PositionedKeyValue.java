@@ -21,13 +21,13 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Keys, ranges and transactions on top of a {@link PositionedStore}. Where a store promises the same for requests of different
- * shape, such as a read of a key and a transaction that only reads it, the shapes take turns: a bug may show in one of them only. As safe for threads
- * as the store is.
+ * Implements keys, ranges and transactions on a {@link PositionedStore}. Rotates among equivalent request forms, such
+ * as a get and a transaction containing only that get, because a bug may affect only one of them. Thread-safe if the
+ * store is.
  */
 public final class PositionedKeyValue implements Ranges, Pages, Transactions {
     private final PositionedStore store;
-    /** Counts requests; two threads may get the same number, which does no harm. */
+    /** A request counter. It is not synchronized, because duplicate values are harmless. */
     private int turn;
 
     public PositionedKeyValue(PositionedStore store) {
@@ -110,7 +110,7 @@ public final class PositionedKeyValue implements Ranges, Pages, Transactions {
         return new Decided(answer.position(), true, List.of(answer));
     }
 
-    /** The keys of steps that only read one key each, as it is now; none when there are others. */
+    /** Returns the keys if every step is a plain single-key get at the latest revision, otherwise an empty list. */
     private static List<String> keysRead(List<StoreRequest> steps) {
         List<String> keys = new ArrayList<>();
         for (StoreRequest step : steps) {
@@ -122,7 +122,7 @@ public final class PositionedKeyValue implements Ranges, Pages, Transactions {
         return keys;
     }
 
-    /** Reads all keys from the lowest to the highest at once; empty when too many others lie between them. */
+    /** Reads the keys with one range request. Returns empty if too many other keys lie between them. */
     private Optional<Decided> readAsRange(List<String> keys) {
         Keys range = new Keys(Collections.min(keys), after(Collections.max(keys)));
         Found found = (Found) store.answer(new Get(range, 0, 4L * keys.size(), null, Part.ENTRIES, false));
@@ -143,7 +143,7 @@ public final class PositionedKeyValue implements Ranges, Pages, Transactions {
         return Math.floorMod(key.hashCode() + turn++, shapes);
     }
 
-    /** The key as a range that holds nothing else. */
+    /** Returns the range that contains only the key. */
     private static Keys only(String key) {
         return new Keys(key, after(key));
     }

@@ -8,48 +8,48 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A store that says with every answer at which position of its one history it stood, and can tell what changed at each. All methods throw
- * {@link StoreException}; a kind of request that the store does not know is {@link StoreException.Kind#INVALID_REQUEST}.
+ * A store that reports its revision in every response and can stream the changes of each revision. All methods throw
+ * {@link StoreException} on failure, with {@link StoreException.Kind#INVALID_REQUEST} for an unsupported request.
  */
 public interface PositionedStore {
-    /** Requests that not every system takes, or takes well; clients send them only where they are welcome. */
+    /** Optional features that some systems lack or implement incorrectly. Clients use only the enabled ones. */
     enum Extra {
-        /** {@link StoreRequest.Compact}, and feeds that begin just where the store was compacted. */
+        /** {@link StoreRequest.Compact}, and watches that start exactly at the compaction revision. */
         COMPACTION,
-        /** Questions how far a watch is. */
+        /** Watch progress requests. */
         PROGRESS,
-        /** Feeds from positions that the store has not reached yet. */
+        /** Watches that start at a future revision. */
         FUTURE_FEEDS,
-        /** Reads of old positions in transactions, although the store may have forgotten them. */
+        /** Historical reads inside transactions, at revisions that may have been compacted. */
         OLD_READS_IN_TRANSACTIONS,
-        /** Feeds of some keys only, with what these had before, and with other watches beside them. */
+        /** Watches on a subset of the keys, with prev_kv and with other watches alongside them. */
         NARROW_FEEDS,
-        /** Comparisons of ranges of keys. */
+        /** Transaction comparisons over a key range. */
         RANGE_COMPARISONS
     }
 
-    /** Answers any request but {@link StoreRequest.Changes}. One attempt. */
+    /** Executes any request except {@link StoreRequest.Changes}, without retries. */
     StoreAnswer answer(StoreRequest request);
 
-    /** Whether it takes a {@link StoreRequest.Append}. */
+    /** Returns whether the store supports {@link StoreRequest.Append}. */
     default boolean appends() {
         return false;
     }
 
-    /** Begins to follow all changes from this position on. */
+    /** Watches all keys, starting at the given revision. */
     Feed changes(long from);
 
-    /** The same for these keys alone, where {@link Extra#NARROW_FEEDS} are welcome. */
+    /** Watches the given keys, starting at the given revision. Requires {@link Extra#NARROW_FEEDS}. */
     default Feed changes(long from, Watched watched) {
         throw new StoreException(StoreException.Kind.INVALID_REQUEST, "this system cannot watch single keys", null);
     }
 
-    /** Changes as they come. Used by one thread; {@link #close} may come from another. */
+    /** A stream of watch responses. Not thread-safe, except for {@link #close}. */
     interface Feed extends AutoCloseable {
         /**
-         * What was told next, each position whole, or empty when nothing comes within the time.
+         * Returns the next response, which contains only whole revisions, or empty if none arrives within the timeout.
          *
-         * @throws StoreException when the feed has ended; what came before was handed out before
+         * @throws StoreException if the stream has ended and all earlier responses have been returned
          */
         Optional<Told> next(Duration within);
 

@@ -4,23 +4,23 @@ import io.schism.checkers.replay.StoreAnswer.Found;
 import io.schism.workloads.client.KeyValue.Versioned;
 import java.util.List;
 
-/** Reads of many keys at one point in the store's history. All throw {@link StoreException}. */
+/** Range reads at a single revision. All methods throw {@link StoreException} on failure. */
 public interface Ranges {
-    /** All keys that begin so, in order of key. */
+    /** Returns all keys with the prefix, in key order. */
     View prefix(String prefix);
 
     /**
-     * What was there.
+     * A snapshot of a range.
      *
-     * @param revision point of the store's history at which all of it was so; a watch that follows it begins at the next
-     * @param entries in order of key
+     * @param revision the revision of the snapshot; a watch that continues from it starts at the next revision
+     * @param entries the entries in key order
      */
     record View(long revision, List<Entry> entries) {
         public View {
             entries = List.copyOf(entries);
         }
 
-        /** What a store has answered. */
+        /** Converts a range response. */
         public static View of(Found found) {
             return new View(
                     found.position(),
@@ -31,10 +31,10 @@ public interface Ranges {
     }
 
     /**
-     * One key.
+     * One key in a snapshot.
      *
-     * @param created revision at which it came to be
-     * @param value its value, version and the revision at which it was last written
+     * @param created the revision at which the key was created (create_revision)
+     * @param value the key's value, version and mod_revision
      */
     record Entry(String key, long created, Versioned value) {}
 }

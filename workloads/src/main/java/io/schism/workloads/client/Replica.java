@@ -3,42 +3,47 @@ package io.schism.workloads.client;
 import io.schism.checkers.replica.Observation;
 import java.util.Optional;
 
-/** A look inside the one node a session is pinned to. Only {@link #place} goes through consensus. All throw {@link StoreException}. */
+/**
+ * Inspects the local state of the node that a session is pinned to. Only {@link #place} goes through consensus. All
+ * methods throw {@link StoreException} on failure.
+ */
 public interface Replica {
-    /** How the node stands now. */
+    /** Returns the node's current status. */
     Standing standing();
 
-    /** The digest of the node's copy as it was at this position, or empty when the node is not there yet or no longer remembers. */
+    /** Returns the hash of the node's state at the revision, or empty if the revision is in the future or compacted. */
     Optional<Digest> digest(long position);
 
     /**
-     * Where the node's copy is after exactly which log entry; empty when the two cannot be shown to belong together, and for systems whose
-     * position is the log index itself. To be asked when no client writes any more.
+     * Returns the node's applied index together with the matching revision. Empty if the two cannot be shown to match,
+     * or if the system's revision is the log index itself. Call this only after all clients have stopped writing.
      */
     default Optional<Place> place() {
         return Optional.empty();
     }
 
     /**
-     * Where a copy is after a log entry.
+     * A log index and the revision that results from applying it.
      *
-     * @param appliedIndex log index of the last entry applied
-     * @param position where the copy is then, in the unit of {@link Replica#digest}
+     * @param appliedIndex the index of the last applied log entry
+     * @param position the revision after that entry, in the unit of {@link Replica#digest}
      */
     record Place(long appliedIndex, long position) {}
 
     /**
-     * How a node stands.
+     * The status of a node.
      *
-     * @param node its name
-     * @param coherent whether term, vote and leads are of one moment, and the term is the one that a restart must not lose; otherwise they are hints
-     * @param leads whether it leads in this term
-     * @param term its current term
-     * @param vote whom it voted for in that term; empty when nobody or when the system does not say
-     * @param leader the leader it knows of
-     * @param commitIndex last log index it knows to be committed; -1 when it does not say
-     * @param appliedIndex last log index it has applied; may have been read after {@code commitIndex}
-     * @param position where its copy is, in the unit that {@link Replica#digest} takes: the applied log index for Raft, the revision for etcd
+     * @param node the node's name
+     * @param coherent whether term, vote and leadership were read atomically, and the term is the one that must survive
+     *     a restart; otherwise they are only hints
+     * @param leads whether the node is the leader in this term
+     * @param term the current term
+     * @param vote the node it voted for in this term; empty if it has not voted or the system does not report votes
+     * @param leader the leader, if the node knows one
+     * @param commitIndex the last log index known to be committed, or -1 if the system does not report it
+     * @param appliedIndex the last applied log index; may have been read after {@code commitIndex}
+     * @param position the node's revision, as {@link Replica#digest} expects it: the applied index for Ratis, the store
+     *     revision for etcd
      */
     record Standing(
             String node,
@@ -50,7 +55,7 @@ public interface Replica {
             long commitIndex,
             long appliedIndex,
             long position) {
-        /** Of a node that tells nothing but how far its copy is. */
+        /** Returns the status of a node that reports only its revision. */
         public static Standing ofCopy(String node, long position) {
             return new Standing(
                     node,
@@ -66,11 +71,11 @@ public interface Replica {
     }
 
     /**
-     * A digest. Two nodes whose digests of one position and one base differ hold different copies.
+     * A hash of a node's state. Two nodes with different hashes for the same revision and base have diverged.
      *
-     * @param position what it is the digest of
-     * @param base what the digest begins at: etcd leaves out what was compacted away; only digests with equal bases can be compared
-     * @param value the digest
+     * @param position the revision that was hashed
+     * @param base the compaction revision at which the hash starts; only hashes with the same base are comparable
+     * @param value the hash
      */
     record Digest(long position, long base, long value) {}
 }

@@ -24,21 +24,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Runs puts, appends, gets, deletions and transactions for systems that keep their keys in a map and have no such requests of their own. For one request; the
- * caller sees to it that nobody else uses the map meanwhile.
+ * Executes puts, appends, gets, deletes and transactions for systems that store their keys in a map and have no such
+ * API of their own. An instance handles one request. The caller must ensure exclusive access to the map.
  */
 public final class RequestInterpreter {
     private final Keyspace keys;
     private final long position;
-    /** What the keys that were changed had before. */
+    /** The original entries of the keys that this request has modified. */
     private final Map<String, Optional<Entry>> before = new HashMap<>();
 
-    /** The keys of a system. */
+    /** The key-value state of a system. */
     public interface Keyspace {
-        /** What there is of these keys now, in their order. */
+        /** Returns the current entries in the range, in key order. */
         List<Entry> range(Keys wanted);
 
-        /** What there was of these keys at an earlier position, in their order; empty when that is forgotten. */
+        /**
+         * Returns the entries in the range at a past revision, in key order, or empty if that revision is compacted.
+         */
         Optional<List<Entry>> rangeAt(Keys wanted, long position);
 
         /** Writes or deletes a key. */
@@ -51,10 +53,10 @@ public final class RequestInterpreter {
     }
 
     /**
-     * Runs the request.
+     * Executes the request.
      *
-     * @param position where the request stands: that of its changes, and of its answer
-     * @throws StoreException for a request of another kind, and for a position that is forgotten or not reached yet
+     * @param position the revision to assign to the request's writes and its response
+     * @throws StoreException if the request is unsupported, or reads a compacted or future revision
      */
     public static StoreAnswer run(StoreRequest request, Keyspace keys, long position) {
         return new RequestInterpreter(keys, position).run(request);
@@ -86,7 +88,8 @@ public final class RequestInterpreter {
         if (request instanceof Txn txn) {
             return run(txn);
         }
-        throw new StoreException(Kind.INVALID_REQUEST, "this system cannot " + request.f(), null);
+        throw new StoreException(
+                Kind.INVALID_REQUEST, "this system does not support " + request.f() + " requests", null);
     }
 
     private StoreAnswer run(Txn txn) {
@@ -98,7 +101,7 @@ public final class RequestInterpreter {
         return new Decided(position, holds, answers);
     }
 
-    /** Comparisons look at the state before the whole request. */
+    /** Evaluates a comparison against the state before the outermost request. */
     private boolean holds(Comparison comparison) {
         List<Entry> old = new ArrayList<>(keys.range(comparison.keys()));
         old.removeIf(entry -> before.containsKey(entry.key()));
@@ -119,13 +122,15 @@ public final class RequestInterpreter {
     private StoreAnswer get(Get get) {
         if (get.at() > position) {
             throw new StoreException(
-                    Kind.INVALID_REQUEST, "position " + get.at() + " is not reached, only " + position, null);
+                    Kind.INVALID_REQUEST,
+                    "revision " + get.at() + " is a future revision; the current revision is " + position,
+                    null);
         }
         List<Entry> all = get.at() == 0
                 ? keys.range(get.keys())
                 : keys.rangeAt(get.keys(), get.at())
                         .orElseThrow(() -> new StoreException(
-                                Kind.COMPACTED, "what there was at position " + get.at() + " is forgotten", null));
+                                Kind.COMPACTED, "revision " + get.at() + " has been compacted", null));
         if (get.part() == Part.COUNT) {
             return new Found(position, all.size(), false, List.of());
         }

@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch that goes on from operation to operation. When its stream breaks, it resumes at the revision after the greatest that it saw, never at
- * 0. Used by one thread, but {@link #close} may come from another.
+ * A watch that spans several operations. After a disconnect it resumes at the revision after the highest one seen,
+ * never at 0. Not thread-safe, except for {@link #close}.
  */
 public final class ResumingWatch implements AutoCloseable {
     private static final Duration SILENCE = Duration.ofMillis(300);
     private static final int MOST_BATCHES = 50;
     private static final int LAST_SILENCES = 4;
-    /** Shorter than the engine waits for a call: events of a call that is given up are lost. */
+    /** Shorter than the engine's operation timeout, because the events of an abandoned operation are not recorded. */
     private static final Duration LONGEST = Duration.ofMillis(1_500);
 
     private final Watches watches;
@@ -24,10 +24,10 @@ public final class ResumingWatch implements AutoCloseable {
     private long next;
 
     /**
-     * Not begun.
+     * Creates a watch that has no start revision yet.
      *
-     * @param prefix what the keys begin with
-     * @param withPrevious whether events carry what the key had before
+     * @param prefix the key prefix to watch
+     * @param withPrevious whether events include prev_kv
      */
     public ResumingWatch(Watches watches, String prefix, boolean withPrevious) {
         this.watches = watches;
@@ -35,31 +35,31 @@ public final class ResumingWatch implements AutoCloseable {
         this.withPrevious = withPrevious;
     }
 
-    /** Whether it has a revision to go on from. */
+    /** Returns whether the watch has a revision to resume from. */
     public boolean begun() {
         return next > 0;
     }
 
-    /** The next revision it wants; 0 when it has not begun. */
+    /** Returns the next expected revision, or 0 if the watch has not started. */
     public long next() {
         return next;
     }
 
-    /** The next call goes on at this revision. */
+    /** Closes the stream, so that the next call starts at the given revision. */
     public void beginAt(long revision) {
         close();
         next = revision;
     }
 
-    /** Forgets where it was. */
+    /** Closes the stream and clears the start revision. */
     public void forget() {
         beginAt(0);
     }
 
     /**
-     * Hands over what comes, until nothing comes for a while or it is enough for one operation, at most fifty messages or a second and a half.
+     * Passes responses to the consumer until the stream goes idle, up to 50 responses or 1.5 s.
      *
-     * @throws StoreException when the stream has ended; what came before was handed over
+     * @throws StoreException if the stream has ended; earlier responses have been passed on
      */
     public void follow(Consumer<Batch> taker) {
         long end = System.nanoTime() + LONGEST.toNanos();
@@ -79,11 +79,11 @@ public final class ResumingWatch implements AutoCloseable {
     }
 
     /**
-     * Hands over what comes, until it has seen everything up to a revision, nothing comes although the server was asked for its progress, or the
-     * time for one operation is over.
+     * Passes responses to the consumer until the watch reaches the revision, the stream stays idle despite progress
+     * requests, or 1.5 s have passed.
      *
-     * @return whether it has seen everything
-     * @throws StoreException when the stream has ended; what came before was handed over
+     * @return whether the watch reached the revision
+     * @throws StoreException if the stream has ended; earlier responses have been passed on
      */
     public boolean catchUp(long revision, Consumer<Batch> taker) {
         if (next > revision) {
@@ -93,7 +93,7 @@ public final class ResumingWatch implements AutoCloseable {
         Watches.Watch open = open();
         try {
             int silences = 0;
-            // At least once, however long the opening took.
+            // Poll at least once, even if opening the stream used up the time.
             do {
                 Optional<Batch> batch = open.next(SILENCE);
                 if (batch.isPresent()) {
@@ -101,7 +101,7 @@ public final class ResumingWatch implements AutoCloseable {
                     hand(batch.get(), taker);
                 } else {
                     silences++;
-                    // It may have seen everything already: the other revisions may belong to other keys.
+                    // The watch may already be up to date, if the remaining revisions changed only other keys.
                     open.requestProgress();
                 }
             } while (next <= revision && silences < LAST_SILENCES && System.nanoTime() < end);

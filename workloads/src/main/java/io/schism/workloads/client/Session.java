@@ -3,17 +3,17 @@ package io.schism.workloads.client;
 import java.util.Optional;
 
 /**
- * A client's connection, pinned to one node. One attempt a call, a deadline on every call. Used by one thread at a time, but
- * {@link #close()} may come from another.
+ * A client connection that is pinned to one node. Every call has a timeout and is never retried. Not thread-safe,
+ * except for {@link #close()}.
  */
 public interface Session extends AutoCloseable {
-    /** The ability, when the system has it: {@code ability(KeyValue.class)}. */
+    /** Returns the given capability, such as {@code KeyValue.class}, or empty if the system lacks it. */
     <T> Optional<T> ability(Class<T> type);
 
     /**
-     * An ability that the system is known to have.
+     * Returns a capability that the system is known to have.
      *
-     * @throws java.util.NoSuchElementException when it does not
+     * @throws java.util.NoSuchElementException if the system lacks it
      */
     default <T> T need(Class<T> type) {
         return ability(type).orElseThrow();

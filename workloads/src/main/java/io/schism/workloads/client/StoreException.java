@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that failed. Adapters translate the system's exceptions and status codes into a {@link Kind}; {@link Kind#definite} says what a kind means
- * for the outcome of an operation.
+ * Signals a failed call. Adapters map the system's exceptions and status codes to a {@link Kind}, and
+ * {@link Kind#definite} determines the outcome of the operation.
  */
 public final class StoreException extends RuntimeException {
     private final Kind kind;
@@ -23,19 +23,19 @@ public final class StoreException extends RuntimeException {
         this.definite = definite;
     }
 
-    /** What went wrong. */
+    /** Returns the kind of the error. */
     public Kind kind() {
         return kind;
     }
 
-    /** Whether the operation certainly did not take effect and never will. */
+    /** Returns whether the operation definitely did not take effect and never will. */
     public boolean definite() {
         return definite;
     }
 
     /**
-     * Does a step that changes nothing, in an operation that has changed nothing so far. If it fails, the operation did not take effect, so the
-     * error is {@link #definite}.
+     * Runs a step without side effects, before the operation has written anything. If the step fails, the operation had
+     * no effect, so the error is rethrown as {@link #definite}.
      */
     public static <T> T harmless(Supplier<T> step) {
         try {
@@ -46,8 +46,8 @@ public final class StoreException extends RuntimeException {
     }
 
     /**
-     * Does a step of an operation that has already changed something. If it fails, the operation had an effect all the same, so the error is not
-     * {@link #definite}.
+     * Runs a step after the operation has already written something. If the step fails, the operation still had an
+     * effect, so the error is rethrown as not {@link #definite}.
      */
     public static <T> T halfway(Supplier<T> step) {
         try {
@@ -57,29 +57,29 @@ public final class StoreException extends RuntimeException {
         }
     }
 
-    /** The kinds of errors, and whether the system promises that a write which met one cannot take effect, now or later. */
+    /** The kinds of errors, and whether each guarantees that a write did not and will not take effect. */
     public enum Kind {
-        /** The deadline passed. */
+        /** The request timed out. */
         TIMEOUT(ErrorKind.TIMEOUT, false),
-        /** The connection broke, or the server said it is unavailable, after the request may have left. */
+        /** The connection broke, or the server reported being unavailable, after the request may have been sent. */
         UNAVAILABLE(ErrorKind.UNAVAILABLE, false),
-        /** The request never left: connection refused, or no connection before the deadline. */
+        /** The request was never sent: the connection was refused or not established in time. */
         NOT_SENT(ErrorKind.NOT_SENT, true),
-        /** The server refused before proposing: it is not the leader and does not forward. */
+        /** The server rejected the request without proposing it, because it is not the leader and does not forward. */
         NOT_LEADER(ErrorKind.NOT_LEADER, true),
-        /** The server refused to propose: overloaded. */
+        /** The server rejected the request without proposing it, because it is overloaded. */
         TOO_MANY_REQUESTS(ErrorKind.TOO_MANY_REQUESTS, true),
         /** The request was malformed. */
         INVALID_REQUEST(ErrorKind.INVALID_REQUEST, true),
-        /** The thing asked for does not exist (lease, member). */
+        /** The requested lease or member does not exist. */
         NOT_FOUND(ErrorKind.NOT_FOUND, true),
-        /** The revision asked for was compacted away. */
+        /** The requested revision has been compacted. */
         COMPACTED(ErrorKind.COMPACTED, true),
-        /** Leadership changed while the request was under way. */
+        /** The leader changed while the request was in flight. */
         LEADER_CHANGED(ErrorKind.LEADER_CHANGED, false),
-        /** Certificate or password refused. */
+        /** The certificate or password was rejected. */
         REFUSED(ErrorKind.PERMISSION_DENIED, true),
-        /** Anything else; never taken for a failure. */
+        /** Any other error. It is never a definite failure. */
         OTHER(ErrorKind.OTHER, false);
 
         private final boolean definite;
@@ -95,7 +95,7 @@ public final class StoreException extends RuntimeException {
             return errorKind;
         }
 
-        /** True when a write with this error did not take effect and never will. */
+        /** Returns whether a write with this error definitely did not take effect and never will. */
         public boolean definite() {
             return definite;
         }

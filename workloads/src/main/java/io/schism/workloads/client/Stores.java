@@ -1,14 +1,15 @@
 package io.schism.workloads.client;
 
-/** Opens sessions with the system under test. Safe for several threads. */
+/** Opens sessions to the system under test. Thread-safe. */
 public interface Stores {
-    /** How many nodes there are; session {@code i} is pinned to node {@code i mod nodes}. */
+    /** Returns the number of nodes. Session {@code i} is pinned to node {@code i mod nodes}. */
     int nodes();
 
     /**
-     * Opens a session pinned to one node; no balancing, no automatic retry. Opening does not fail because the node is down: its calls do.
+     * Opens a session that is pinned to one node, without load balancing or retries. Opening succeeds even if the node
+     * is down; the session's calls then fail.
      *
-     * @param node number of the node, from 0
+     * @param node the zero-based node number
      */
     Session open(int node);
 }

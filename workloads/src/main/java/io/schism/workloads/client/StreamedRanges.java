@@ -1,7 +1,10 @@
 package io.schism.workloads.client;
 
-/** Reads of many keys at one point in the store's history, answered in parts that can come while others write. All throw {@link StoreException}. */
+/**
+ * Range reads at a single revision, streamed in chunks while other clients may write. All methods throw
+ * {@link StoreException} on failure.
+ */
 public interface StreamedRanges {
-    /** All keys that begin so, in order of key, put together from all parts. */
+    /** Returns all keys with the prefix, in key order, assembled from all chunks. */
     Ranges.View stream(String prefix);
 }

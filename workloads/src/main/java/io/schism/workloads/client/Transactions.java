@@ -9,15 +9,20 @@ import io.schism.checkers.replay.StoreRequest.Txn;
 import java.util.List;
 import java.util.Optional;
 
-/** Atomic transactions on several keys; the operations on single keys are such transactions too. All throw {@link StoreException}. */
+/**
+ * Atomic multi-key transactions, which also implement the single-key operations. All methods throw
+ * {@link StoreException} on failure.
+ */
 public interface Transactions extends KeyValue {
-    /** Runs it, all of it at one point in the store's history, or nothing. A refusal by its comparisons is definite. */
+    /** Runs the transaction atomically at a single revision. A failed comparison is a definite result. */
     Decided run(Txn transaction);
 
-    /** Whether it takes a {@link StoreRequest.Append}. Where it does not, {@link #replace} what was read. */
+    /**
+     * Returns whether the store supports {@link StoreRequest.Append}. If not, read the value and {@link #replace} it.
+     */
     boolean appends();
 
-    /** What these keys have, all at one point. */
+    /** Reads the keys at a single revision. */
     default List<Optional<Versioned>> get(List<String> keys) {
         List<StoreRequest> reads = keys.stream().<StoreRequest>map(Get::new).toList();
         return run(new Txn(List.of(), reads)).answers().stream()
@@ -41,12 +46,12 @@ public interface Transactions extends KeyValue {
                 .succeeded();
     }
 
-    /** Writes the value if nobody has written the key since it was read so; returns whether it did. False is definite. */
+    /** Writes the value if the key is unchanged since {@code read}. A result of false is a definite failure. */
     default boolean replace(String key, Optional<Versioned> read, String value) {
         return run(Txn.of(new Put(key, value)).onlyIf(unchanged(key, read))).succeeded();
     }
 
-    /** Holds while nobody has written the key since it was read so; for an empty reading, while it does not exist. */
+    /** Returns a comparison that holds if the key is unchanged since {@code read}, or still absent if that is empty. */
     static Comparison unchanged(String key, Optional<Versioned> read) {
         return read.map(value -> Comparison.writtenAt(key, value.revision())).orElseGet(() -> Comparison.absent(key));
     }

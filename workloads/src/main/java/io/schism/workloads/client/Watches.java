@@ -7,37 +7,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Follows changes. All throw {@link StoreException}. */
+/** Watches keys for changes. All methods throw {@link StoreException} on failure. */
 public interface Watches {
     /**
-     * Begins to watch; returns when the server has said that it watches.
+     * Starts a watch and returns once the server has confirmed it.
      *
-     * @param prefix what the keys begin with; the whole key names that key and those that begin with it
-     * @param fromRevision the first revision wanted; one more than the greatest seen. 0 is refused: it means "from now on", and events before
-     *     that would be lost unnoticed
-     * @param withPrevious whether events carry what the key had before
+     * @param prefix the key prefix; a whole key matches itself and every key that starts with it
+     * @param fromRevision the first revision to deliver, usually the highest one seen plus one. 0 is rejected, because
+     *     it means "from now on" and would silently skip events
+     * @param withPrevious whether events include prev_kv
      */
     Watch watch(String prefix, long fromRevision, boolean withPrevious);
 
     /**
-     * The same as an API server of Kubernetes asks for it: with previous values, and ended by the server when it has no leader for a while. By default that
-     * makes no difference.
+     * Starts a watch as a Kubernetes API server does: with prev_kv, and canceled by the server if it has no leader for
+     * a while. The default implementation does not require a leader.
      */
     default Watch watchWhileLed(String prefix, long fromRevision) {
         return watch(prefix, fromRevision, true);
     }
 
-    /** One watch. Used by one thread; {@link #close} may come from another. */
+    /** An open watch. Not thread-safe, except for {@link #close}. */
     interface Watch extends AutoCloseable {
         /**
-         * The next message of the server, or empty when none comes within the time.
+         * Returns the next response, or empty if none arrives within the timeout.
          *
-         * @throws StoreException when the stream has ended; {@link StoreException.Kind#COMPACTED} when the revision asked for is gone. What
-         *     came before it was handed out before
+         * @throws StoreException if the stream has ended and all earlier responses have been returned; the kind is
+         *     {@link StoreException.Kind#COMPACTED} if the requested revision has been compacted
          */
         Optional<Batch> next(Duration within);
 
-        /** Asks the server how far it is; the answer comes as a {@link Batch} without events. */
+        /** Requests a progress notification, which arrives as a {@link Batch} without events. */
         void requestProgress();
 
         @Override
@@ -45,17 +45,18 @@ public interface Watches {
     }
 
     /**
-     * One message of the server.
+     * One watch response.
      *
-     * @param revision how far the store was when it was sent; without events, everything up to it has been delivered
-     * @param events in the order in which they happened
+     * @param revision the store's revision when the response was sent; in a progress notification, all events up to it
+     *     have been delivered
+     * @param events the events in revision order
      */
     record Batch(long revision, List<Event> events) {
         public Batch {
             events = List.copyOf(events);
         }
 
-        /** As {@link io.schism.checkers.watch.Watch} wants it. */
+        /** Returns the form that {@link io.schism.checkers.watch.Watch} expects. */
         public Map<String, Object> json() {
             Map<String, Object> response = new TreeMap<>(Map.of("revision", revision));
             if (progress()) {
@@ -66,19 +67,19 @@ public interface Watches {
             return response;
         }
 
-        /** Whether it only says how far the watch is. */
+        /** Returns whether this is a progress notification. */
         public boolean progress() {
             return events.isEmpty();
         }
     }
 
     /**
-     * One change.
+     * One watch event.
      *
-     * @param value what was written, or empty when it was deleted
-     * @param revision the revision of the change
-     * @param created whether the key did not exist before
-     * @param previous what it had before, when asked for and there was something
+     * @param value the new value, or empty for a delete
+     * @param revision the revision of the event
+     * @param created whether the event created the key
+     * @param previous the previous value (prev_kv), if it was requested and the key existed
      */
     record Event(String key, Optional<Versioned> value, long revision, boolean created, Optional<Versioned> previous) {
         private Map<String, Object> json() {
@@ -93,7 +94,7 @@ public interface Watches {
             return written;
         }
 
-        /** Whether the key was removed. */
+        /** Returns whether the event deleted the key. */
         public boolean deleted() {
             return value.isEmpty();
         }

@@ -1,6 +1,7 @@
 /**
- * What a workload needs of a system: {@link io.schism.workloads.client.Stores} opens a {@link io.schism.workloads.client.Session} pinned
- * to one node, which offers abilities such as {@link io.schism.workloads.client.KeyValue}; every error they throw is a
+ * The interfaces through which workloads use a system. {@link io.schism.workloads.client.Stores} opens a
+ * {@link io.schism.workloads.client.Session} that is pinned to one node and exposes capabilities such as
+ * {@link io.schism.workloads.client.KeyValue}. They report every error as a
  * {@link io.schism.workloads.client.StoreException}.
  */
 @NullMarked

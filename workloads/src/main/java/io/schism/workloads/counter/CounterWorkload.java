@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.LongStream;
 
-/** Adds to counters and reads them. */
+/** Increments counters and checks every read against the possible bounds. */
 public final class CounterWorkload implements SessionWorkload {
     private static final String ADD = "add";
     private static final String READ = "read";
@@ -39,12 +39,12 @@ public final class CounterWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "add to counters and read them",
-                "every read lies between the sum of all certain additions and the sum of all possible ones",
-                "Additions are guarded transactions on a few counters. At the end every counter is read from every node",
-                "lost or duplicated additions, stale reads",
-                "small errors after many additions with unknown outcome, because each of them widens the bounds",
-                "deletions, reads of several keys, old revisions, leases, watches");
+                "increment counters and read them",
+                "every read lies between the sum of the acknowledged increments and the sum of all that may have been applied",
+                "Increments are guarded transactions on a few counters. The final phase reads every counter from every node",
+                "lost or duplicated increments, and stale reads",
+                "small errors after many indeterminate increments, because each of them widens the bounds",
+                "deletes, multi-key reads, historical reads, leases, watches");
     }
 
     @Override
@@ -86,7 +86,7 @@ public final class CounterWorkload implements SessionWorkload {
         return List.of(CheckerCatalog.named("counter-bounds", options));
     }
 
-    /** Adds by reading the counter and writing the sum if nobody wrote it meanwhile. A counter without a value stands at 0. */
+    /** Increments a counter with a read followed by a compare-and-set. A missing counter counts as 0. */
     private record CounterClient(Transactions store) implements Client {
         @Override
         public Outcome invoke(Operation invocation) {
@@ -101,10 +101,10 @@ public final class CounterWorkload implements SessionWorkload {
         private Outcome add(String key, Long amount) {
             Optional<Versioned> before = StoreException.harmless(() -> store.get(key));
             if (!(value(before) instanceof Long number)) {
-                return Outcome.fail("the counter held " + value(before));
+                return Outcome.fail("counter is not a number: " + value(before));
             }
             boolean added = store.replace(key, before, String.valueOf(number + amount));
-            return added ? Outcome.ok(amount) : Outcome.conflict("another was faster");
+            return added ? Outcome.ok(amount) : Outcome.conflict("concurrent update");
         }
 
         private static Object value(Optional<Versioned> read) {

@@ -18,9 +18,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every list holds all instances that are surely alive and none that is surely dead. Each list is taken for one read of every instance, and these
- * are judged as {@link CalmLease} judges keys. A listed instance that nobody has registered is a {@code ghost}. A follower that has caught up with
- * the store counts as a list. An instance that was not heard of for a minute and is not listed is not looked at again.
+ * Checks that every list contains all instances that are definitely alive and none that is definitely dead.
+ *
+ * <p>Each list is expanded into one read per instance, and {@link CalmLease} checks those reads like leased keys. A
+ * listed instance that was never registered is a {@code ghost}. The view of a follower that has caught up with the
+ * store counts as a list. An unlisted instance is skipped if its last operation is more than a minute from the list.
  */
 final class Discovery implements Checker {
     private static final String NAME = "discovery";
@@ -36,11 +38,11 @@ final class Discovery implements Checker {
         Findings findings = new Findings(NAME);
         History reads = new Expansion(history, findings).reads();
         CheckResult leases = new CalmLease().check(reads, budget);
-        CheckResult ghosts = findings.result(Map.of(), null, "every instance in a list was registered");
+        CheckResult ghosts = findings.result(Map.of(), null, "every listed instance was registered");
         return CheckResult.compose(NAME, List.of(leases, ghosts));
     }
 
-    /** Makes a read of each instance out of every list. For one thread. */
+    /** Expands every list into one read per instance. Not thread-safe. */
     private static final class Expansion {
         private final History history;
         private final Findings findings;
@@ -48,7 +50,7 @@ final class Discovery implements Checker {
 
         private final Map<String, Long> heardOf = new LinkedHashMap<>();
 
-        /** By the process number that only one read has: which process really read. */
+        /** Maps the synthetic process number of each expanded read to the process that ran the list. */
         private final Map<Integer, Integer> readers = new HashMap<>();
 
         private int process;
@@ -86,7 +88,7 @@ final class Discovery implements Checker {
             return History.of(expanded).withProcesses(one -> readers.getOrDefault(one, one));
         }
 
-        /** Whether it saw all that was there when it began. */
+        /** Returns whether the operation must reflect every change made before its invocation. */
         private static boolean complete(Operation operation) {
             return operation.f().equals(DiscoveryWorkload.DISCOVER)
                     || (operation.f().equals(DiscoveryWorkload.FOLLOW)
@@ -97,7 +99,7 @@ final class Discovery implements Checker {
         private void list(List<Operation> before, List<Operation> after, Operation invocation, Operation completion) {
             if (!(completion.value() instanceof Map<?, ?> value)
                     || !(value.get(DiscoveryWorkload.INSTANCES) instanceof List<?> found)) {
-                findings.unfit(completion, "it needs the instances");
+                findings.unfit(completion, "its value has no list of instances");
                 return;
             }
             Set<String> listed = new LinkedHashSet<>();
@@ -106,7 +108,7 @@ final class Discovery implements Checker {
                 if (!heardOf.containsKey(instance)) {
                     findings.add(
                             "ghost",
-                            "process " + completion.process() + " found instance " + instance
+                            "Unexpected instance: process " + completion.process() + " listed instance " + instance
                                     + ", which was never registered",
                             List.of(invocation, completion),
                             Map.of());
@@ -122,7 +124,10 @@ final class Discovery implements Checker {
             });
         }
 
-        /** With the revision of the list: a renewal counts only if its leader still led then. */
+        /**
+         * Returns the value of an expanded read. It includes the revision of the list, because a keep-alive counts only
+         * if the node that acknowledged it was still the leader at that revision.
+         */
         private static Object seen(Map<?, ?> list, boolean found) {
             return list.get(DiscoveryWorkload.REVISION) instanceof Long revision
                     ? Map.of("at", revision, "missing", found ? List.of() : List.of(0L))

@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Instances register under leases; clients list them, or follow who comes and goes. */
+/** Registers service instances under leases while other clients list or watch them. */
 public final class DiscoveryWorkload implements SessionWorkload {
     private static final String REGISTER = "grant";
     private static final String KEEP_ALIVE = "keep-alive";
@@ -32,7 +32,7 @@ public final class DiscoveryWorkload implements SessionWorkload {
     static final String DISCOVER = "discover";
     static final String FOLLOW = "follow";
 
-    /** What a list or a follower saw: the instances, at which revision, and whether the follower had to catch up with the store. */
+    /** Fields of a list or follow result: the instances, their revision, and whether the follower had to catch up. */
     static final String INSTANCES = "instances";
 
     static final String REVISION = "revision";
@@ -40,7 +40,7 @@ public final class DiscoveryWorkload implements SessionWorkload {
 
     static final String PREFIX = "service/";
 
-    /** The shortest that etcd grants with its default election time-out. */
+    /** The minimum TTL that etcd grants with its default election timeout. */
     private static final Duration TIME_TO_LIVE = Duration.ofSeconds(2);
 
     private static final Duration BETWEEN_RENEWALS = Duration.ofMillis(500);
@@ -58,15 +58,16 @@ public final class DiscoveryWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "register instances with leases; list them, or watch the changes",
-                "lists and watches show exactly the instances that are alive",
-                "Instances keep their lease of two seconds alive for a while, then deregister or die. A list must contain every instance that is certainly"
-                        + " alive, and none that has been dead for more than six seconds; during a fault and shortly after it dead instances may stay."
-                        + " A leader that was cut off may confirm renewals that nobody else knows of; these do not count."
-                        + " Lists and watches must agree at the same revision. At the end all of them must contain exactly the new instances",
-                "instances that disappear, dead instances that stay, lists that mix two revisions, and lost events",
-                "how late a watch is during faults: this is not checked",
-                "transactions, old revisions");
+                "register service instances under leases, and list or watch them",
+                "lists and watches show exactly the live instances",
+                "Each instance keeps a 2 s lease alive for a while, then deregisters or dies. A list must contain every"
+                        + " instance that is definitely alive and none that has been dead for more than 6 s, although dead"
+                        + " instances may linger during and shortly after a fault. Keep-alives acknowledged by a stale"
+                        + " leader are ignored. Lists and watches must agree at the same revision. The final phase"
+                        + " registers new instances, and every list and watch must then contain exactly those",
+                "live instances that disappear, dead instances that remain, lists that mix two revisions, and lost events",
+                "watches that lag during a fault, because watch latency is not checked",
+                "transactions, historical reads");
     }
 
     @Override
@@ -79,7 +80,10 @@ public final class DiscoveryWorkload implements SessionWorkload {
         return new DiscoveryClient(session.need(Leases.class), session.need(Ranges.class), session.need(Watches.class));
     }
 
-    /** Half of the threads are instances, one after another, and every other one dies without a word. The other threads list or follow. */
+    /**
+     * Half of the threads run one instance after another, and every second instance dies without deregistering. The
+     * other threads list or follow.
+     */
     @Override
     public Generator generator(WorkloadOptions options) {
         Generator instances =
@@ -110,7 +114,10 @@ public final class DiscoveryWorkload implements SessionWorkload {
         return Generators.always(Task.of(FOLLOW, Map.of(LAST, last)));
     }
 
-    /** Waits until all instances are surely dead, registers a few that stay, lists, and lets every thread catch up. */
+    /**
+     * Waits for all leases to expire, registers a few long-lived instances, lists them, and lets every follower catch
+     * up.
+     */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         Generator newcomers = Generators.perKey(
@@ -127,12 +134,12 @@ public final class DiscoveryWorkload implements SessionWorkload {
         return List.of(new Discovery(), new Views());
     }
 
-    /** The instance that has this key. */
+    /** Returns the name of the instance stored under the key. */
     static String instance(String key) {
         return key.substring(PREFIX.length());
     }
 
-    /** Registers instances and keeps alive those it has registered, lists all, and follows who comes and goes. */
+    /** Registers instances, keeps their leases alive, and lists or watches all instances. */
     private static final class DiscoveryClient implements Client {
         private final Leases leases;
         private final Ranges ranges;
@@ -185,9 +192,7 @@ public final class DiscoveryWorkload implements SessionWorkload {
         private Outcome renewOrRevoke(String f, long lease) {
             if (f.equals(KEEP_ALIVE)) {
                 Leases.Renewal renewal = leases.keepAliveAll(List.of(lease));
-                return renewal.gone().isEmpty()
-                        ? Outcome.ok(renewal.stand().json())
-                        : Outcome.fail("its lease is gone");
+                return renewal.gone().isEmpty() ? Outcome.ok(renewal.stand().json()) : Outcome.fail("lease not found");
             }
             leases.revoke(lease);
             return Outcome.ok(null);

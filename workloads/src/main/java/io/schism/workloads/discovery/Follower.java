@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Knows which instances there are without asking each time: it lists them once, and from then on changes its own set as the events say. After a
- * break it resumes at the revision after the last one that it saw, and lists again only when that is compacted. Used by one thread, but
- * {@link #close} may come from another.
+ * Tracks the set of instances by listing them once and then applying watch events. After a disconnect, the watch
+ * resumes at the next unseen revision; the follower lists again only if that revision was compacted. Not thread-safe,
+ * except for {@link #close}.
  */
 final class Follower {
     private final Ranges ranges;
@@ -29,9 +29,9 @@ final class Follower {
     }
 
     /**
-     * Follows until nothing comes for a while; who is there then, at a revision.
+     * Applies events until the watch goes idle, and returns the current instances and their revision.
      *
-     * @param last whether it must come as far as the store is now
+     * @param last whether the follower must catch up with the store's current revision
      */
     Outcome follow(boolean last) {
         long target = last ? ranges.prefix(DiscoveryWorkload.PREFIX).revision() : 0;
@@ -52,7 +52,7 @@ final class Follower {
         }
         long next = following.next();
         if (next <= target) {
-            return Outcome.fail("was told of nothing after revision " + (next - 1) + " of " + target);
+            return Outcome.fail("watch reached only revision " + (next - 1) + " of " + target);
         }
         return Outcome.ok(new TreeMap<>(Map.of(
                 DiscoveryWorkload.LAST,

@@ -1,5 +1,6 @@
 package io.schism.workloads.discovery;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -15,8 +16,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists and followers show the same instances at the same revision. At the end, when everything is healed and nobody writes, every follower has
- * caught up with the store. Nothing proves that one which has not would miss anything, so the verdict is unknown then.
+ * Checks that lists and followers show the same instances at the same revision. In the final phase, with all faults
+ * healed and no writes, every follower should catch up with the store. One that does not may only be slow, so the
+ * verdict is then unknown.
  */
 final class Views implements Checker {
     private static final String NAME = "watchers";
@@ -63,8 +65,8 @@ final class Views implements Checker {
         return findings.result(
                 details,
                 nothing(asked, caughtUp),
-                "all " + caughtUp.size() + " followers caught up at the end, and " + compared
-                        + " views showed what another of the same revision had shown");
+                Amounts.count(caughtUp.size(), "follower") + " caught up in the final phase, and "
+                        + Amounts.count(compared, "view") + " matched another view of the same revision");
     }
 
     private static boolean listed(Operation operation) {
@@ -73,11 +75,11 @@ final class Views implements Checker {
 
     private static @Nullable String nothing(Set<Integer> asked, Set<Integer> caughtUp) {
         if (asked.isEmpty()) {
-            return "no follower was asked to catch up at the end";
+            return "no follower tried to catch up in the final phase";
         }
         Set<Integer> behind = new TreeSet<>(asked);
         behind.removeAll(caughtUp);
-        return behind.isEmpty() ? null : "the followers of processes " + behind + " did not catch up in time";
+        return behind.isEmpty() ? null : "not every follower caught up in time (lagging processes: " + behind + ")";
     }
 
     private static void compare(History history, int earlier, int later, long revision, Findings findings) {
@@ -93,8 +95,8 @@ final class Views implements Checker {
         difference.removeIf(instance -> first.contains(instance) && second.contains(instance));
         findings.add(
                 "views-differ",
-                "at revision " + revision + " process " + other.process() + " saw " + second + " and process "
-                        + one.process() + " saw " + first + ": they differ in " + difference,
+                "Views diverged at revision " + revision + ": process " + other.process() + " saw " + second
+                        + " but process " + one.process() + " saw " + first + "; they differ in " + difference,
                 List.of(history.get(history.pairOf(earlier)), one, history.get(history.pairOf(later)), other),
                 Map.of("revision", revision));
     }

@@ -21,7 +21,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Candidates elect a leader by taking a lock, whose fencing token is the term. */
+/** Elects a leader among the clients by acquiring a lock. The lock's fencing token is the term. */
 public final class ElectionWorkload implements SessionWorkload {
     private static final String CAMPAIGN = "campaign";
     private static final String DEPOSE = "depose";
@@ -36,12 +36,13 @@ public final class ElectionWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "run for leader, resign, replace a leader that seems dead, and ask who the leader is",
-                "each term has at most one leader, and no client sees an earlier term after a later one",
-                "The clients elect a leader among themselves: it holds a lock, and the fencing token of the lock is the term. At the end every node is asked for the leader",
-                "split brain in elections among clients, and stale answers about the leader",
-                "two clients that act as leaders of different terms at the same time: no lock prevents this, see `lock`",
-                "the store's own election service, ranges, old revisions, leases, watches");
+                "campaign for leadership, resign, depose a leader that seems dead, and observe the current leader",
+                "each term has at most one leader, and no client observes an earlier term after a later one",
+                "The clients elect a leader among themselves. The leader holds a lock, whose fencing token is the term."
+                        + " The final phase reads the leader from every node",
+                "split brain in client-side elections, and stale reads of the leader",
+                "two clients acting as leaders of different terms at the same time, which no lock can prevent (see `lock`)",
+                "the store's own election API, range reads, historical reads, leases, watches");
     }
 
     @Override
@@ -80,7 +81,7 @@ public final class ElectionWorkload implements SessionWorkload {
         return List.of(new Election());
     }
 
-    /** Leads from the term in which it won until it resigns or notices that it was deposed. */
+    /** A client that acts as leader from winning a term until it resigns or learns that it was deposed. */
     private static final class Candidate implements Client {
         private static final String NAME = "election";
 
@@ -97,7 +98,9 @@ public final class ElectionWorkload implements SessionWorkload {
             return switch (invocation.f()) {
                 case CAMPAIGN -> {
                     OptionalLong won = locks.tryLock(NAME, candidate, 0);
-                    yield won.isPresent() ? leads(won.getAsLong(), candidate) : Outcome.fail("somebody leads");
+                    yield won.isPresent()
+                            ? leads(won.getAsLong(), candidate)
+                            : Outcome.fail("another candidate is the leader");
                 }
                 case DEPOSE -> leads(locks.takeOver(NAME, candidate), candidate);
                 case RESIGN -> resign();
@@ -116,14 +119,14 @@ public final class ElectionWorkload implements SessionWorkload {
 
         private Outcome resign() {
             if (term.isEmpty()) {
-                return Outcome.unasked("does not lead");
+                return Outcome.unasked("not the leader");
             }
             long left = term.getAsLong();
             term = OptionalLong.empty();
-            return locks.release(NAME, left) ? Outcome.ok(null) : Outcome.fail("was deposed");
+            return locks.release(NAME, left) ? Outcome.ok(null) : Outcome.fail("already deposed");
         }
 
-        /** The whole store is one observer, so that terms must not go back from one node to another either. */
+        /** Reports the whole store as a single observer, so that terms must be monotonic across nodes too. */
         private static Map<String, Object> observation(long term, String leader) {
             return new TreeMap<>(Map.of("term", term, "leader", leader, "node", "store"));
         }

@@ -10,11 +10,11 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Generators made of others, and the two leaves. {@link Generators} makes them and says what each does. */
+/** The two leaf generators and the combinators. {@link Generators} creates and documents them. */
 final class Combinations {
     private Combinations() {}
 
-    /** No operations. */
+    /** Emits no operations. */
     enum Nothing implements Generator {
         INSTANCE;
 
@@ -24,7 +24,7 @@ final class Combinations {
         }
     }
 
-    /** The leaf of every generator: tasks made from a state and chance, for any thread that is free. */
+    /** Derives tasks from a state and a random source, and assigns each to any free thread. */
     record Unfold<S>(S state, BiFunction<S, RandomGenerator, Task.@Nullable Then<S>> source) implements Generator {
         @Override
         public Next next(Context context) {
@@ -36,13 +36,13 @@ final class Combinations {
             if (thread < 0) {
                 return new Pending(this);
             }
-            // Most states never change; then this generator is its own rest, and nothing is allocated.
+            // Most states never change. Reuse this generator in that case to avoid an allocation.
             Generator rest = made.state() == state ? this : new Unfold<>(made.state(), source);
             return new Emit(context.invocation(thread, made.task()), rest);
         }
     }
 
-    /** Changes every operation. */
+    /** Transforms every operation. */
     record Mapped(Generator inner, UnaryOperator<Operation> change) implements Generator {
         @Override
         public Next next(Context context) {
@@ -63,7 +63,7 @@ final class Combinations {
         }
     }
 
-    /** One after another. */
+    /** Runs generators in order. */
     record Sequence(List<Generator> generators, int at, Generator current) implements Generator {
         static Generator of(List<Generator> generators) {
             return generators.isEmpty() ? Nothing.INSTANCE : new Sequence(generators, 0, generators.get(0));
@@ -94,7 +94,7 @@ final class Combinations {
         }
     }
 
-    /** An operation of one of several generators, drawn at random; while one waits, the others go on. */
+    /** Picks a generator at random for each operation. A pending generator does not block the others. */
     record Mix(List<Generator> generators) implements Generator {
         @Override
         public Next next(Context context) {
@@ -147,7 +147,7 @@ final class Combinations {
         }
     }
 
-    /** The same from its beginning, several times. */
+    /** Restarts a generator a fixed number of times. */
     record Cycle(int times, Generator original, Generator current) implements Generator {
         @Override
         public Next next(Context context) {
@@ -158,7 +158,7 @@ final class Combinations {
             if (step != Next.exhausted()) {
                 return step.withRest(rest -> new Cycle(times, original, rest));
             }
-            // A round without an operation would be followed by others like it: end instead.
+            // If a round emitted nothing, so would all later rounds. Stop instead of spinning.
             return times == 1 || current == original ? step : new Cycle(times - 1, original, original).next(context);
         }
 

@@ -5,10 +5,11 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * What a generator may know: the time, which threads it may use, which of them are free, and one draw of chance. Immutable.
+ * The state visible to a generator: the time, its range of threads, which threads are free, and a random value.
+ * Immutable.
  *
- * <p>Threads are numbered from 0; thread {@code i} runs the processes {@code i}, {@code i + concurrency}, {@code i + 2 · concurrency}, …
- * one after another. A part of a run sees a contiguous range of them ({@link #restrict}).
+ * <p>Threads are numbered from 0. Thread {@code i} runs the processes {@code i}, {@code i + concurrency}, {@code i + 2
+ * · concurrency}, … in turn. A nested generator may see only a contiguous range of threads ({@link #restrict}).
  */
 public final class Context {
     private static final long THREAD_SALT = 0x1F83D9ABFB41BD6BL;
@@ -30,7 +31,7 @@ public final class Context {
         this.processes = processes;
     }
 
-    /** Time 0, every thread free and on its first process. */
+    /** Returns the initial context: time 0, with every thread free and on its first process. */
     public static Context of(int concurrency, long seed) {
         if (concurrency <= 0) {
             throw new IllegalArgumentException("concurrency (" + concurrency + ") must be positive");
@@ -44,22 +45,22 @@ public final class Context {
         return new Context(0, SplitMix.after(seed), 0, concurrency, free, processes);
     }
 
-    /** Nanoseconds since the start of the run. */
+    /** Returns the time in nanoseconds since the start of the run. */
     public long time() {
         return time;
     }
 
-    /** The first thread of the range. */
+    /** Returns the first thread of the range. */
     public int firstThread() {
         return from;
     }
 
-    /** How many threads the range has, free or not. */
+    /** Returns the number of threads in the range, free or busy. */
     public int threads() {
         return to - from;
     }
 
-    /** How many threads of the range are free. */
+    /** Returns the number of free threads in the range. */
     public int freeThreads() {
         int count = 0;
         for (int word = from >>> 6; word <= (to - 1) >>> 6; word++) {
@@ -68,22 +69,25 @@ public final class Context {
         return count;
     }
 
-    /** Whether this thread, of whatever range, is free. */
+    /** Returns whether the thread is free. The thread may be outside the range. */
     public boolean isFree(int thread) {
         return (free[thread >>> 6] & (1L << thread)) != 0;
     }
 
-    /** The process that runs on this thread now. */
+    /** Returns the current process of the thread. */
     public int processOf(int thread) {
         return processes[thread];
     }
 
-    /** The thread that runs, or ran, this process. */
+    /** Returns the thread that runs, or ran, the process. */
     public int threadOf(int process) {
         return process % processes.length;
     }
 
-    /** A free thread of the range, each with the same chance, or -1 when none is free. The same for every call on the same context. */
+    /**
+     * Returns a uniformly random free thread in the range, or -1 if none is free. Repeated calls return the same
+     * thread.
+     */
     public int someFreeThread() {
         int count = freeThreads();
         if (count == 0) {
@@ -103,42 +107,45 @@ public final class Context {
         return (word << 6) + Long.numberOfTrailingZeros(bits);
     }
 
-    /** A number from 0 to {@code bound - 1}. The same for every call on the same context; pass {@link #reseeded} on after using it. */
+    /**
+     * Returns a random number from 0 to {@code bound - 1}. Repeated calls return the same number, so pass
+     * {@link #reseeded} to nested generators.
+     */
     public int choose(int bound) {
         return below(SplitMix.after(draw ^ CHOICE_SALT), bound);
     }
 
-    /** Random numbers; each call starts the same sequence again. */
+    /** Returns a random number generator. Every call restarts the same sequence. */
     public RandomGenerator random() {
         return new SplitMix(draw);
     }
 
-    /** The invocation that this thread would make of the request now. */
+    /** Returns an invocation of the task by the thread's process at the current time. */
     public Operation invocation(int thread, Task request) {
         return new Operation(
                 -1, time, processes[thread], Operation.Type.INVOKE, request.f(), request.key(), request.value(), null);
     }
 
-    /** The same with independent chance, for a generator inside the one that has used this context's. */
+    /** Returns a copy with an independent random value, for use by a nested generator. */
     public Context reseeded() {
         return new Context(time, SplitMix.after(draw), from, to, free, processes);
     }
 
-    /** The same, with independent chance, for the threads {@code first} to {@code end - 1} alone. */
+    /** Returns a reseeded copy restricted to the threads {@code first} to {@code end - 1}. */
     public Context restrict(int first, int end) {
         if (first < from || end > to || first >= end) {
             throw new IllegalArgumentException("threads " + first + " to " + (end - 1)
-                    + " are not a part of this context, which has " + from + " to " + (to - 1));
+                    + " are outside this context's range of " + from + " to " + (to - 1));
         }
         return new Context(time, SplitMix.after(draw), first, end, free, processes);
     }
 
-    /** The same at another time. */
+    /** Returns a copy at the given time, in nanoseconds since the start of the run. */
     public Context at(long newTime) {
         return newTime == time ? this : new Context(newTime, draw, from, to, free, processes);
     }
 
-    /** After this thread invoked an operation: it is busy, and chance goes on. */
+    /** Returns the context after an invocation: the thread is busy and the random value advances. */
     public Context invoked(int thread) {
         long[] without = free.clone();
         without[thread >>> 6] &= ~(1L << thread);
@@ -146,9 +153,9 @@ public final class Context {
     }
 
     /**
-     * After the operation of this thread completed: it is free, and chance goes on.
+     * Returns the context after a completion: the thread is free and the random value advances.
      *
-     * @param ended whether its process ended with that, so that the thread goes on with a new one
+     * @param ended whether the process crashed, in which case the thread continues with a new process
      */
     public Context completed(int thread, boolean ended) {
         long[] with = free.clone();
@@ -161,7 +168,7 @@ public final class Context {
         return new Context(time, SplitMix.after(draw), from, to, with, now);
     }
 
-    /** The bits of this word that belong to threads of the range. */
+    /** Returns the bits of the given bitset word that belong to threads in the range. */
     private long mask(int word) {
         int start = word << 6;
         long mask = -1L;
@@ -174,14 +181,14 @@ public final class Context {
         return mask;
     }
 
-    /** Lemire's multiply-and-shift; the bias is below one in 2^32 divided by the bound. */
+    /** Maps random bits to {@code [0, bound)} with Lemire's multiply-and-shift. The bias is below bound / 2^32. */
     private static int below(long bits, int bound) {
         return (int) (((bits >>> 32) * bound) >>> 32);
     }
 
     /**
-     * Random numbers from 64 bits of state: Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators", OOPSLA 2014, section 4.
-     * Made anew from the context's draw for every step, so that generators stay pure. Used by one thread.
+     * SplitMix64: Steele, Lea and Flood, "Fast Splittable Pseudorandom Number Generators", OOPSLA 2014, section 4.
+     * Every step creates a new instance from the context's random value, which keeps generators pure. Not thread-safe.
      */
     private static final class SplitMix implements RandomGenerator {
         private static final long GAMMA = 0x9E3779B97F4A7C15L;
@@ -198,7 +205,7 @@ public final class Context {
             return finish(state);
         }
 
-        /** The number after this one in a sequence that starts at any seed. */
+        /** Returns the first output for the given seed. */
         static long after(long draw) {
             return finish(draw + GAMMA);
         }

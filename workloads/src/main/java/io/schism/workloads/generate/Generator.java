@@ -4,41 +4,42 @@ import io.schism.checkers.history.Operation;
 import java.util.function.UnaryOperator;
 
 /**
- * What the processes do next: an immutable value. {@link #next} returns an operation together with the generator to go on with. The caller may
- * drop that answer and ask again, for example because an operation completed while it waited for a planned one to become due. All chance comes
- * from the context, so the seed and the events determine the sequence. Implementations neither block nor have side effects.
+ * An immutable source of operations. {@link #next} returns an operation together with the generator to continue with.
+ * The caller may discard the result and call again, for example if an operation completed before the scheduled one was
+ * due. All randomness comes from the context, so the seed and the events determine the sequence. Implementations must
+ * not block or have side effects.
  */
 public interface Generator {
-    /** What to do next in this context. */
+    /** Returns the next step in the given context. */
     Next next(Context context);
 
     /**
-     * Takes note of an invocation or a completion.
+     * Notifies the generator of an invocation or a completion.
      *
      * @param context the context after the event
-     * @param event the operation as it was recorded
-     * @return the generator to go on with; this one when the event changes nothing
+     * @param event the recorded operation
+     * @return the generator to continue with, or {@code this} if the event changes nothing
      */
     default Generator update(Context context, Operation event) {
         return this;
     }
 
-    /** The answer of a generator: an operation, nothing yet, or nothing ever more. */
+    /** The result of {@link Generator#next}: an operation, pending, or exhausted. */
     sealed interface Next {
-        /** No more operations. */
+        /** Returns the result that means the generator has no more operations. */
         static Next exhausted() {
             return Exhausted.INSTANCE;
         }
 
-        /** The same answer with its remaining generator wrapped. */
+        /** Returns this result with its remaining generator wrapped. */
         Next withRest(UnaryOperator<Generator> wrapping);
     }
 
     /**
-     * An operation for a process that is free.
+     * An operation for a free process.
      *
-     * @param operation an invocation without an index, due at its time, which may lie ahead
-     * @param rest the generator after this operation was invoked
+     * @param operation an invocation without an index; its time says when it is due and may be in the future
+     * @param rest the generator to continue with once the operation is invoked
      */
     record Emit(Operation operation, Generator rest) implements Next {
         @Override
@@ -48,9 +49,9 @@ public interface Generator {
     }
 
     /**
-     * Nothing can be done until time passes or an event comes.
+     * No operation is available until time passes or an event occurs.
      *
-     * @param rest the generator to ask again
+     * @param rest the generator to poll again
      */
     record Pending(Generator rest) implements Next {
         @Override
@@ -59,9 +60,9 @@ public interface Generator {
         }
     }
 
-    /** Nothing ever more. */
+    /** The generator has no more operations. */
     enum Exhausted implements Next {
-        /** The only one. */
+        /** The singleton. */
         INSTANCE;
 
         @Override

@@ -12,81 +12,81 @@ import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Makes generators and combines them. Functions that are passed in must be pure: they may be called again for the same step. */
+/** Creates and combines generators. Function arguments must be pure, because a step may be evaluated repeatedly. */
 public final class Generators {
     private Generators() {}
 
-    /** No operations. */
+    /** Returns a generator with no operations. */
     public static Generator nothing() {
         return Combinations.Nothing.INSTANCE;
     }
 
-    /** The task, once, by whatever process is free. */
+    /** Emits the task once, on any free process. */
     public static Generator once(Task task) {
         return limit(1, always(task));
     }
 
-    /** The same task for ever. */
+    /** Emits the same task forever. */
     public static Generator always(Task task) {
         return repeat(random -> task);
     }
 
-    /** For ever, a task drawn anew each time. */
+    /** Emits tasks forever, calling {@code source} for each. */
     public static Generator repeat(Function<RandomGenerator, Task> source) {
         return new Combinations.Unfold<>(
                 "", (state, random) -> source.apply(random).then(state));
     }
 
     /**
-     * A task for every state, until the function answers null.
+     * Emits one task per state until {@code step} returns null.
      *
-     * @param initial the first state
-     * @param step from the state and chance to the task and the next state, or null at the end
+     * @param initial the initial state
+     * @param step maps a state and a random source to a task and the next state, or to null at the end
      */
     public static <S> Generator unfold(S initial, BiFunction<S, RandomGenerator, Task.@Nullable Then<S>> step) {
         return new Combinations.Unfold<>(initial, step);
     }
 
-    /** One generator after another: the next begins as soon as the one before has no more to invoke. */
+    /** Runs generators in order. Each starts as soon as the previous one is exhausted. */
     public static Generator sequence(Generator... generators) {
         return Combinations.Sequence.of(List.of(generators));
     }
 
-    /** One generator after another: the next begins when every operation of the one before has completed. */
+    /** Runs generators in order. Each starts once all operations of the previous one have completed. */
     public static Generator phases(Generator... generators) {
         return Combinations.Sequence.of(
                 List.of(generators).stream().map(Generators::synchronize).toList());
     }
 
-    /** Begins when all threads are free. */
+    /** Waits until all threads are free, then runs the generator. */
     public static Generator synchronize(Generator generator) {
         return new Limits.Synchronize(generator);
     }
 
     /**
-     * An operation of one of them, each with the same chance; name one twice to double its share. While one waits, the others go on; it
-     * ends when all have ended.
+     * Picks a generator uniformly at random for each operation; pass one twice to double its weight. A pending
+     * generator does not block the others. The mix is exhausted when all of its generators are.
      */
     public static Generator mix(Generator... generators) {
         return new Combinations.Mix(List.of(generators));
     }
 
-    /** The generator again and again, {@code times} in all. */
+    /** Runs the generator {@code times} times. */
     public static Generator cycle(int times, Generator generator) {
         return new Combinations.Cycle(notNegative("times", times), generator, generator);
     }
 
-    /** Every thread goes through a copy of its own. */
+    /** Runs a separate copy of the generator on every thread. */
     public static Generator eachThread(Generator generator) {
         return new Sections.Split(threads -> Sections.each(threads, generator));
     }
 
-    /** Every process goes through a copy of its own: a thread whose process ended begins again. */
+    /** Runs a separate copy of the generator for every process, so a thread starts over when its process crashes. */
     public static Generator eachProcess(Generator generator) {
         return eachThread(new Sections.ForProcess(Sections.ForProcess.NONE, generator, generator));
     }
 
-    /** The first {@code threads} of the threads go through the first generator, all others through the second. */
+    /** Runs {@code reserved} on the first {@code threads} threads and {@code others} on the rest. */
     public static Generator reserve(int threads, Generator reserved, Generator others) {
         if (threads <= 0) {
             throw new IllegalArgumentException("threads (" + threads + ") must be positive");
@@ -95,13 +95,14 @@ public final class Generators {
     }
 
     /**
-     * Independent keys, several at a time. The threads are divided into contiguous groups; a group goes through the generator of one key
-     * until it is exhausted and then takes the next key, so keys are taken in order and without gaps. Operations get the key.
+     * Runs independent keys concurrently. The threads are divided into contiguous groups. A group runs the generator of
+     * one key until it is exhausted and then takes the next key, so keys are used in order and without gaps. Each
+     * operation is tagged with its key.
      *
-     * @param groupSize threads a key; the threads must be a multiple of it
-     * @param keys how many keys there are
-     * @param key from the number of the key, from 0, to the key
-     * @param generator from the key to its generator
+     * @param groupSize threads per key; must divide the number of threads
+     * @param keys the total number of keys
+     * @param key maps a zero-based key number to the key
+     * @param generator maps a key to its generator
      */
     public static Generator perKey(
             int groupSize, long keys, LongFunction<Object> key, Function<Object, Generator> generator) {
@@ -119,14 +120,15 @@ public final class Generators {
     }
 
     /**
-     * Each task on several nodes, where thread {@code i} talks to node {@code i mod nodes}: on all of them, or on fewer, another few for each
-     * task, when that would be more than {@code most} operations. What does not complete {@code ok} is tried again on the same node.
+     * Runs each task on every node, where thread {@code i} is connected to node {@code i mod nodes}. If that would
+     * exceed {@code most} operations, each task runs on a rotating subset of the nodes. An operation that does not
+     * complete {@code ok} is retried on the same node.
      *
-     * @param tasks what is done
-     * @param nodes how many nodes there are; of fewer threads each has a node of its own, and the other nodes are left out
-     * @param most operations, apart from those that are tried again; yet each task is made once
-     * @param tries how often a task is made on a node before it is given up there
-     * @param pause how long it waits before it is tried again
+     * @param tasks the tasks to run
+     * @param nodes the number of nodes; nodes without a thread are skipped
+     * @param most the maximum number of operations, excluding retries; each task still runs at least once
+     * @param tries the maximum number of attempts per task and node
+     * @param pause the delay before a retry
      */
     public static Generator onEveryNode(List<Task> tasks, int nodes, int most, int tries, Duration pause) {
         if (nodes <= 0 || tries <= 0) {
@@ -143,34 +145,34 @@ public final class Generators {
         });
     }
 
-    /** At most so many operations. */
+    /** Emits at most the given number of operations. */
     public static Generator limit(long operations, Generator generator) {
         return new Limits.Limit(notNegative("operations", operations), generator);
     }
 
-    /** Ends this long after its first operation was invoked. */
+    /** Stops the generator {@code duration} after its first invocation. */
     public static Generator timeLimit(Duration duration, Generator generator) {
         return new Limits.TimeLimit(positive("duration", duration), Limits.TimeLimit.NOT_STARTED, generator);
     }
 
-    /** Ends before it would use more than so many processes; those that ended count, too. */
+    /** Stops the generator before it would use more than the given number of processes, including crashed ones. */
     public static Generator processLimit(int processes, Generator generator) {
         return new Limits.ProcessLimit(notNegative("processes", processes), new BitSet(), generator);
     }
 
     /**
-     * Spreads operations at random, all threads together, so that on the average one begins every {@code interval}. When no thread was free for
-     * more than 10 ms, the operations missed in that time are dropped: nobody asked for a burst after every fault.
+     * Schedules operations at random intervals, on average one per {@code interval} across all threads. If no thread is
+     * free for more than 10 ms, the missed operations are dropped, so that a fault is not followed by a burst.
      */
     public static Generator stagger(Duration interval, Generator generator) {
         return new Limits.Stagger(positive("interval", interval), true, Limits.Stagger.NOT_STARTED, generator);
     }
 
-    /** {@link #stagger} with so many operations a second; 0 means as fast as it goes. */
+    /** Applies {@link #stagger} at the given rate; 0 means unlimited. */
     public static Generator rate(double operationsPerSecond, Generator generator) {
         if (!(operationsPerSecond >= 0) || operationsPerSecond > 1e9) {
             throw new IllegalArgumentException("rate (" + operationsPerSecond
-                    + ") must be between 0 and 1,000,000,000 operations a second; 0 means as fast as it goes");
+                    + ") must be between 0 and 1,000,000,000 operations per second; use 0 for no limit");
         }
         if (operationsPerSecond == 0) {
             return generator;
@@ -178,27 +180,27 @@ public final class Generators {
         return stagger(Duration.ofNanos(Math.max(1, Math.round(1e9 / operationsPerSecond))), generator);
     }
 
-    /** One operation every {@code interval} exactly, all threads together. */
+    /** Schedules exactly one operation per {@code interval} across all threads. */
     public static Generator delay(Duration interval, Generator generator) {
         return new Limits.Stagger(positive("interval", interval), false, Limits.Stagger.NOT_STARTED, generator);
     }
 
-    /** Does nothing for this long. */
+    /** Emits nothing for the given duration. */
     public static Generator sleep(Duration duration) {
         return new Limits.Sleep(positive("duration", duration), Limits.Sleep.NOT_STARTED);
     }
 
-    /** Ends when one of its operations completed {@code ok}. */
+    /** Stops the generator once one of its operations completes {@code ok}. */
     public static Generator untilOk(Generator generator) {
         return until(completed -> completed.type() == Operation.Type.OK, generator);
     }
 
-    /** Ends when one of its operations completed as wanted. */
+    /** Stops the generator once one of its completions matches the predicate. */
     public static Generator until(Predicate<Operation> wanted, Generator generator) {
         return new Limits.Until(wanted, new BitSet(), false, generator);
     }
 
-    /** Every operation as the function changes it; it must not change process or type. */
+    /** Transforms every operation. The function must not change the process or the type. */
     public static Generator map(Generator generator, UnaryOperator<Operation> change) {
         return new Combinations.Mapped(generator, change);
     }

@@ -4,11 +4,14 @@ import io.schism.checkers.history.Operation;
 import java.util.BitSet;
 import java.util.function.Predicate;
 
-/** Generators that limit another: when it begins, how fast it goes and when it ends. {@link Generators} makes them and says what each does. */
+/**
+ * Combinators that control when a generator starts, its rate, and when it stops. {@link Generators} creates and
+ * documents them.
+ */
 final class Limits {
     private Limits() {}
 
-    /** At most so many operations. */
+    /** Emits a limited number of operations. */
     record Limit(long left, Generator inner) implements Generator {
         @Override
         public Next next(Context context) {
@@ -32,7 +35,7 @@ final class Limits {
         }
     }
 
-    /** Ends some nanoseconds after its first operation. */
+    /** Stops {@code nanos} nanoseconds after the first operation. */
     record TimeLimit(long nanos, long end, Generator inner) implements Generator {
         static final long NOT_STARTED = -1;
 
@@ -48,7 +51,7 @@ final class Limits {
                     return new Emit(emit.operation(), new TimeLimit(nanos, due + nanos, emit.rest()));
                 }
                 if (due >= end) {
-                    // Pending until the end rather than exhausted at once: what follows must not begin early.
+                    // Stay pending until the time limit, so that the next generator does not start early.
                     return new Pending(this);
                 }
             }
@@ -65,7 +68,7 @@ final class Limits {
         }
     }
 
-    /** Ends before it would use one process too many. */
+    /** Stops before exceeding a number of processes. */
     record ProcessLimit(int limit, BitSet used, Generator inner) implements Generator {
         @Override
         public Next next(Context context) {
@@ -95,7 +98,10 @@ final class Limits {
         }
     }
 
-    /** Ends when one of its own operations completed as wanted. The events also tell of other generators' operations, so it knows which are open. */
+    /**
+     * Stops once one of its own completions matches. Tracks its open operations by process, because it also receives
+     * the events of other generators.
+     */
     record Until(Predicate<Operation> wanted, BitSet open, boolean done, Generator inner) implements Generator {
         @Override
         public Next next(Context context) {
@@ -123,7 +129,7 @@ final class Limits {
         }
     }
 
-    /** Waits until all threads are free, and then becomes the generator inside. */
+    /** Waits until all threads are free, then becomes the inner generator. */
     record Synchronize(Generator inner) implements Generator {
         @Override
         public Next next(Context context) {
@@ -131,7 +137,7 @@ final class Limits {
         }
     }
 
-    /** Waits some nanoseconds from when it is first asked. */
+    /** Waits {@code nanos} nanoseconds, starting from the first poll. */
     record Sleep(long nanos, long end) implements Generator {
         static final long NOT_STARTED = -1;
 
@@ -145,15 +151,15 @@ final class Limits {
     }
 
     /**
-     * Plans every operation for a time of its own.
+     * Schedules each operation at its own time.
      *
-     * @param interval nanoseconds between two operations, on the average
-     * @param random whether the distance is drawn from 0 to twice the interval, or always the interval
-     * @param due when the next operation is due
+     * @param interval the mean time between operations, in nanoseconds
+     * @param random whether each gap is uniform between 0 and twice the interval, instead of exactly the interval
+     * @param due the time at which the next operation is due
      */
     record Stagger(long interval, boolean random, long due, Generator inner) implements Generator {
         static final long NOT_STARTED = -1;
-        /** How far the plan may fall behind and be made up for, in nanoseconds: longer than a hiccup of the scheduler, shorter than a fault. */
+        /** The maximum lag to catch up on, in nanoseconds: longer than a scheduler hiccup, shorter than a fault. */
         private static final long SLACK = 10_000_000;
 
         @Override

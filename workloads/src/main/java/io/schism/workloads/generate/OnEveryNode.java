@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Each task on several nodes, by any free thread of the node. What did not complete {@code ok} is tried again after a pause. In round {@code j}
- * task {@code i} belongs to node {@code (i + j) mod nodes}: every node begins with a share of its own, so that most tasks were made
- * somewhere when time runs out. No node waits for another between rounds.
+ * Runs each task on several nodes, using any free thread of each node, and retries after a delay unless the task
+ * completes {@code ok}. In round {@code j}, task {@code i} runs on node {@code (i + j) mod nodes}. Each node thus
+ * starts with different tasks, so most tasks have run somewhere if time runs out. Nodes do not wait for each other
+ * between rounds.
  */
 final class OnEveryNode implements Generator {
     private final Plan plan;
-    /** How many of its tasks each node has begun. */
+    /** The number of tasks started, per node. */
     private final int[] begun;
-    /** By the process that makes it. */
+    /** In-flight attempts by process. */
     private final Map<Integer, Attempt> open;
 
     private final List<Attempt> again;
@@ -33,15 +34,15 @@ final class OnEveryNode implements Generator {
     }
 
     /**
-     * What never changes.
+     * The fixed parameters.
      *
-     * @param nodes nodes that have a thread
-     * @param copies on how many of them each task is made
-     * @param tries how often one is made on a node before it is given up
-     * @param pause nanoseconds between two of these
+     * @param nodes the number of nodes that have a thread
+     * @param copies the number of nodes that run each task
+     * @param tries the maximum number of attempts per task and node
+     * @param pause the delay before a retry, in nanoseconds
      */
     private record Plan(List<Task> tasks, int nodes, int copies, int tries, long pause) {
-        /** The task that this node makes after so many, or -1 at the end. */
+        /** Returns the index of the node's next task after {@code before} tasks, or -1 if none is left. */
         int task(int node, int before) {
             int left = before;
             for (int round = 0; round < copies; round++) {
@@ -56,7 +57,7 @@ final class OnEveryNode implements Generator {
         }
     }
 
-    /** A task on a node, at least from a time on, and how often it was tried. */
+    /** A task on a node, with the number of earlier attempts and the earliest time to start. */
     private record Attempt(int task, int node, int tried, long from) {}
 
     @Override

@@ -7,11 +7,12 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Contiguous sections of the threads, each with a generator of its own, which is replaced by the next of a supply when it is exhausted.
- * Which section is asked first follows from a free thread drawn at random, so a section gets operations in proportion to its threads.
+ * Splits the threads into contiguous groups, each with its own generator. An exhausted generator is replaced by the
+ * next one from a supplier. Polling starts at the group of a random free thread, so each group receives operations in
+ * proportion to its size.
  */
 final class Sections implements Generator {
-    /** So many generators without any operation, one after another, are taken for a supply that never has one. */
+    /** After this many consecutive empty generators, the supplier is assumed to yield only empty ones. */
     private static final int EMPTY_LIMIT = 10_000;
 
     private final int width;
@@ -20,7 +21,7 @@ final class Sections implements Generator {
     private final LongFunction<@Nullable Generator> supply;
     private final long supplied;
 
-    /** The first section has {@code first} threads, every other one {@code width}, the last what is left. */
+    /** The first group has {@code first} threads, and each later group has {@code width}. */
     private Sections(
             int first, int width, Generator[] generators, LongFunction<@Nullable Generator> supply, long supplied) {
         this.first = first;
@@ -30,25 +31,27 @@ final class Sections implements Generator {
         this.supplied = supplied;
     }
 
-    /** Equal sections; each takes the next generator of the supply, until that answers null. */
+    /**
+     * Creates groups of equal size. Each takes the next generator from the supplier until the supplier returns null.
+     */
     static Sections of(int width, int threads, LongFunction<@Nullable Generator> supply) {
         if (threads % width != 0) {
             throw new IllegalArgumentException("concurrency (" + threads + ") must be a multiple of " + width
-                    + ", the threads a key; choose another --concurrency");
+                    + ", the number of threads per key; choose another --concurrency");
         }
         Generator[] generators = new Generator[threads / width];
         Arrays.fill(generators, Combinations.Nothing.INSTANCE);
         return new Sections(width, width, generators, supply, 0);
     }
 
-    /** A section for every thread, each with the same generator to go through once. */
+    /** Creates one group per thread, each running the generator once. */
     static Sections each(int threads, Generator generator) {
         Generator[] generators = new Generator[threads];
         Arrays.fill(generators, generator);
         return new Sections(1, 1, generators, number -> null, 0);
     }
 
-    /** A section of the first threads and one of all others. */
+    /** Creates one group for the first threads and one for the rest. */
     static Sections two(int first, int threads, Generator reserved, Generator others) {
         if (threads <= first) {
             throw new IllegalArgumentException("reserving " + first + " of " + threads
@@ -85,7 +88,7 @@ final class Sections implements Generator {
                 }
                 if (empty == EMPTY_LIMIT) {
                     throw new IllegalStateException("generator " + taken + " and the " + empty
-                            + " before it have no operation; a key needs at least one");
+                            + " before it are empty; each key needs at least one operation");
                 }
                 taken++;
                 after[at] = fresh;
@@ -140,7 +143,7 @@ final class Sections implements Generator {
         return context.firstThread() + first + section * width;
     }
 
-    /** Divides the threads when it first meets them; see {@link Sections}. */
+    /** Defers creating the {@link Sections} until the first poll, when the number of threads is known. */
     record Split(IntFunction<? extends Generator> sections) implements Generator {
         @Override
         public Next next(Context context) {
@@ -148,7 +151,7 @@ final class Sections implements Generator {
         }
     }
 
-    /** For one thread: begins again whenever the thread has a new process. */
+    /** Restarts the generator of a single thread whenever the thread gets a new process. */
     record ForProcess(int process, Generator original, Generator current) implements Generator {
         static final int NONE = -1;
 

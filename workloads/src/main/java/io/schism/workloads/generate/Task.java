@@ -3,27 +3,27 @@ package io.schism.workloads.generate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process is to do; which process and when is decided later.
+ * An operation that has not yet been assigned a process or a time.
  *
- * @param f the operation: {@code read}, {@code write}, …
- * @param key the independent key, or null where {@link Generators#perKey} supplies it or the history has only one
- * @param value the argument, as {@link io.schism.checkers.history.Operation} wants it
+ * @param f the function, such as {@code read} or {@code write}
+ * @param key the independent key, or null if {@link Generators#perKey} supplies it or the history has a single key
+ * @param value the argument, in the form that {@link io.schism.checkers.history.Operation} requires
  */
 public record Task(String f, @Nullable Object key, @Nullable Object value) {
-    /** A task without a key. */
+    /** Creates a task without a key. */
     public static Task of(String f, @Nullable Object value) {
         return new Task(f, null, value);
     }
 
-    /** A step of {@link Generators#unfold}: this task, and the state for the next one. */
+    /** Pairs this task with the next state, as a step of {@link Generators#unfold}. */
     public <S> Then<S> then(S state) {
         return new Then<>(this, state);
     }
 
     /**
-     * A task and what follows.
+     * One step of {@link Generators#unfold}.
      *
-     * @param task what is done
+     * @param task the task to emit
      * @param state the state for the next step
      */
     public record Then<S>(Task task, S state) {}

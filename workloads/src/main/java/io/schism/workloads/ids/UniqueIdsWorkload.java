@@ -18,7 +18,7 @@ import io.schism.workloads.generate.Generators;
 import io.schism.workloads.generate.Task;
 import java.util.List;
 
-/** Takes the revisions of writes for identifiers. */
+/** Uses the revisions of writes as unique IDs. */
 public final class UniqueIdsWorkload implements SessionWorkload {
     private static final String GENERATE = "generate";
     private static final int KEYS = 5;
@@ -32,11 +32,11 @@ public final class UniqueIdsWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "write, and use the revision of the write as an identifier",
-                "no identifier appears twice, and none is smaller than an earlier one",
-                "Fencing tokens and sequence numbers are often made in this way. At the end every client takes one more",
+                "write a key and use the returned revision as an ID",
+                "no ID is issued twice, and IDs increase in real-time order",
+                "Fencing tokens and sequence numbers are often generated this way. In the final phase every client generates one more ID",
                 "two leaders that both accept writes, and a store that was rolled back",
-                "writes that are lost later, and anything about reads",
+                "writes that are lost later, and any anomaly in reads",
                 "anything but puts");
     }
 
@@ -50,23 +50,23 @@ public final class UniqueIdsWorkload implements SessionWorkload {
         return new UniqueIdsClient(session.need(KeyValue.class));
     }
 
-    /** Identifiers of all processes and keys come from one sequence, so the operations have no key. */
+    /** Operations have no key, because all processes and keys share one ID sequence. */
     @Override
     public Generator generator(WorkloadOptions options) {
         return Generators.repeat(random -> Task.of(GENERATE, (long) random.nextInt(KEYS)));
     }
 
-    /** A store that was rolled back at the very end shows when it hands out the next identifiers. */
+    /** Generates one more ID per thread, which detects a rollback at the very end of the run. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.eachThread(Generators.untilOk(Generators.limit(FINAL_TRIES, generator(options))));
     }
 
-    /** Identifiers of other clients need not be numbers, and then have no order. */
+    /** Checks monotonicity only for numeric IDs from Schism's own runs. */
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         if (!options.ownRun()) {
-            return List.of(new UniqueIds()); // nobody else's identifiers need to grow
+            return List.of(new UniqueIds()); // IDs in imported histories need not increase
         }
         return List.of(
                 new UniqueIds(),

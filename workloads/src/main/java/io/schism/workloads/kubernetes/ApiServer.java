@@ -26,22 +26,22 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Sends to the store what an API server sends for the requests of its users. Writes are guarded by what its cache has. */
+/** Sends the store requests of a Kubernetes API server. Writes are guarded by the revisions in its watch cache. */
 final class ApiServer implements Client {
     private static final String COMPACTION = "compact_rev_key";
-    /** After this many refusals a user is told that there is a conflict. */
+    /** The number of failed guards after which a write returns a conflict. */
     private static final int TRIES = 3;
 
     private final Session session;
     private final GuardedObjects objects;
     private final WatchCache cache;
-    /** The lease that new objects share, or 0. */
+    /** The lease shared by new objects, or 0 if there is none. */
     private long shared;
-    /** How often the key of the compactions had been written when this server saw it last. */
+    /** The version of the compaction key when this server last saw it. */
     private long compactions;
-    /** How many lists were asked for. */
+    /** The number of list requests so far. */
     private int lists;
-    /** The newest revision at the last compaction that this server knows of. */
+    /** The store's revision at this server's previous compaction round. */
     private long lastRound;
 
     ApiServer(Session session) {
@@ -76,10 +76,12 @@ final class ApiServer implements Client {
         Attempt attempt = objects.create(key, String.valueOf(wanted.get("value")), lease);
         return attempt.done()
                 ? Outcome.ok(with(wanted, "revision", attempt.revision()))
-                : Outcome.fail("the object exists");
+                : Outcome.fail("object already exists");
     }
 
-    /** Guards the write with the cached object; when that is too old, with the one that the store answered. */
+    /**
+     * Updates or deletes an object, guarded by its cached revision. If that is stale, retries with the returned one.
+     */
     private Outcome change(Map<?, ?> wanted) {
         StoreException.harmless(cache::begin);
         String key = String.valueOf(wanted.get("key"));
@@ -94,8 +96,7 @@ final class ApiServer implements Client {
             }
             before = attempt.found();
         }
-        return Outcome.fail(
-                before.isPresent() ? "conflict: the object changes too often" : "the object does not exist");
+        return Outcome.fail(before.isPresent() ? "conflict: too many concurrent updates" : "object not found");
     }
 
     private static Map<String, Object> with(Map<?, ?> wanted, String name, long number) {
@@ -105,7 +106,7 @@ final class ApiServer implements Client {
         return value;
     }
 
-    /** In pages, and every second time as a stream where the store has that. */
+    /** Lists all objects, alternating between pagination and streaming if the store supports both. */
     private Outcome list() {
         Optional<StreamedRanges> streams = session.ability(StreamedRanges.class).filter(any -> lists++ % 2 == 1);
         WatchCache.Listing listing = streams.map(each -> WatchCache.Listing.of(each.stream(Requests.PREFIX)))
@@ -119,7 +120,7 @@ final class ApiServer implements Client {
         return values;
     }
 
-    /** Asks the store for its newest revision, waits until the cache has reached it, and answers from the cache. */
+    /** Fetches the store's current revision, waits for the cache to reach it, and lists from the cache. */
     private Outcome cachedList() {
         long from = cache.begin();
         long newest = objects.newest(Requests.PREFIX);
@@ -142,8 +143,8 @@ final class ApiServer implements Client {
     }
 
     /**
-     * All servers want to compact, and the one whose transaction wins does: up to the newest revision of the round before, so that the others' watches can go
-     * on.
+     * Competes with the other servers for the compaction key. The winner compacts up to the revision of its previous
+     * round, so that the other servers' watches can continue.
      */
     private Outcome compact() {
         long version = compactions;
@@ -158,7 +159,7 @@ final class ApiServer implements Client {
             compactions = Versioned.read(result.answers().get(0))
                     .map(Versioned::version)
                     .orElse(0L);
-            return Outcome.fail("another server compacts");
+            return Outcome.fail("another server won the compaction round");
         }
         compactions = version + 1;
         if (upTo > 0) {

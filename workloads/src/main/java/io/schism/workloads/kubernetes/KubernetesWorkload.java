@@ -15,7 +15,7 @@ import io.schism.workloads.generate.Generator;
 import io.schism.workloads.generate.Generators;
 import java.util.List;
 
-/** Every process is an API server of Kubernetes with a cache of its own. */
+/** Runs each process as a simulated Kubernetes API server with its own watch cache. */
 public final class KubernetesWorkload implements SessionWorkload {
     private static final int FINAL_TRIES = 8;
 
@@ -27,17 +27,19 @@ public final class KubernetesWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "send what API servers of Kubernetes send: guarded writes, lists in pages, watches; answer from caches",
-                "every list, also one from a cache, shows the objects as they were at its revision, and no update is lost",
-                "Each client is an API server. It creates, updates and deletes objects by guarded transactions, lists them in pages at one revision or, from etcd 3.7 on, as a stream, and keeps"
-                        + " a cache by a watch from its first list, which ends when the member has no leader. For a list from the cache it asks for the newest revision, and for the progress of"
-                        + " its watch until the cache has reached that. Some objects share leases that nobody renews. If the system takes compactions, the"
-                        + " servers compete for them. etcd before 3.4.25 and 3.5.8 tells progress too early (etcd-io/etcd#15220), so there no list"
-                        + " comes from a cache, unless `--set known-bugs=15220` asks for it. With `--set api-server=PATH`, real API servers"
-                        + " are asked for the same",
-                "stale lists, missed and repeated events, progress that is told too early, lost updates, objects that are created twice",
-                "objects under leases that live too long",
-                "renewals of leases, reads of one object");
+                "act as Kubernetes API servers, with guarded writes, paginated lists, watches and a watch cache",
+                "every list, cached or not, shows the objects as of its revision, and no update is lost",
+                "Each client is an API server. It creates, updates and deletes objects in guarded transactions, and lists"
+                        + " them in pages at one revision or, with etcd 3.7 and later, as a stream. It fills a cache with a list and"
+                        + " keeps it current with a watch, which is canceled when the member has no leader. To list from the cache,"
+                        + " it fetches the current revision and requests watch progress until the cache has reached it. Some objects"
+                        + " share leases that are never kept alive. If the system supports compaction, the servers compete to run it."
+                        + " etcd before 3.4.25 and 3.5.8 sends progress notifications too early (etcd-io/etcd#15220), so cached lists"
+                        + " are disabled there unless you pass `--set known-bugs=15220`. With `--set api-server=PATH`, the same"
+                        + " operations go to real API servers",
+                "stale lists, missed or duplicate events, premature progress notifications, lost updates, and objects created twice",
+                "objects that outlive their lease",
+                "lease keep-alives, single-object reads");
     }
 
     @Override
@@ -55,7 +57,7 @@ public final class KubernetesWorkload implements SessionWorkload {
         return new Requests(0, options.leases(), options.extras());
     }
 
-    /** Every server lists all objects once more, from its cache when that has seen everything. */
+    /** Lists all objects once more on every server, retrying until its cache has caught up. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.eachThread(Generators.until(

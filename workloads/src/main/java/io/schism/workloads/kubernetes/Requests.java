@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * What users of the API servers ask for: mostly updates of a few objects and lists. Immutable.
+ * Generates the requests that users send to the API servers: mostly lists and updates of a few objects. Immutable.
  *
- * @param values how many values were written
- * @param leases whether some objects go by themselves
- * @param extras what the store takes
+ * @param values the counter from which the next unique value is derived
+ * @param leases whether to attach some objects to leases
+ * @param extras the optional features that the store supports
  */
 record Requests(long values, boolean leases, Set<Extra> extras) implements Generator {
     static final String CREATE = "create";
@@ -27,12 +27,12 @@ record Requests(long values, boolean leases, Set<Extra> extras) implements Gener
     static final String CACHED_LIST = "cached-list";
     static final String COMPACT = "compact";
 
-    /** Where API servers of Kubernetes keep the smallest objects there are, those without a content of their own. */
+    /** The key prefix of service accounts, which are the smallest Kubernetes objects because they need no content. */
     static final String PREFIX = "/registry/serviceaccounts/default/";
 
-    /** How long a shared lease lasts. It is never renewed. */
+    /** The TTL of a shared lease, which is never kept alive. */
     static final Duration LEASE = Duration.ofSeconds(5);
-    /** For so long new objects get the same lease. */
+    /** The window during which new objects share one lease. */
     private static final Duration SHARED = Duration.ofSeconds(2);
 
     private static final int OBJECTS = 12;
@@ -69,7 +69,7 @@ record Requests(long values, boolean leases, Set<Extra> extras) implements Gener
         return Task.of(draw == 99 && extras.contains(Extra.COMPACTION) ? COMPACT : LIST, Map.of());
     }
 
-    /** A list from the cache, which needs to know how far the watch is, or else one from the store. */
+    /** Returns a cached list if the store supports watch progress requests, otherwise a list from the store. */
     static Task list(Set<Extra> extras) {
         return Task.of(extras.contains(Extra.PROGRESS) ? CACHED_LIST : LIST, Map.of());
     }
@@ -78,7 +78,7 @@ record Requests(long values, boolean leases, Set<Extra> extras) implements Gener
         return Task.of(f, new TreeMap<>(Map.of("key", key, "value", "v" + values)));
     }
 
-    /** An object that goes by itself, as events do. */
+    /** Creates an object that expires with its lease, like a Kubernetes Event. */
     private Task leased(RandomGenerator random, int thread, long time) {
         long window = time / SHARED.toNanos();
         return Task.of(
@@ -94,7 +94,7 @@ record Requests(long values, boolean leases, Set<Extra> extras) implements Gener
                         TimeUnit.NANOSECONDS.toMillis(LEASE.minus(SHARED).toNanos()))));
     }
 
-    /** Whether a server answered from its cache. */
+    /** Returns whether the list succeeded and returned objects. */
     static boolean answered(Operation completed) {
         return completed.type() == Operation.Type.OK
                 && completed.value() instanceof Map<?, ?> value

@@ -15,13 +15,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All objects, as an API server keeps them: loaded by a list, then kept up to date by a watch from there. When the store has forgotten what comes next,
- * everything is listed again. Used by one thread, but {@link #close} may come from another.
+ * Caches all objects like a Kubernetes API server: one initial list, then a watch from its revision. Lists again if the
+ * next revision has been compacted. Not thread-safe, except for {@link #close}.
  */
 final class WatchCache implements AutoCloseable {
     private static final int PAGE = 5;
     private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(100);
-    /** Shorter than the engine waits for a call: events of a call that is given up are lost. */
+    /** Shorter than the engine's operation timeout, because the events of an abandoned operation are not recorded. */
     private static final Duration LONGEST = Duration.ofMillis(1_500);
 
     private static final int MOST_BATCHES = 50;
@@ -30,7 +30,7 @@ final class WatchCache implements AutoCloseable {
     private final Watches watches;
     private final String prefix;
     private final Map<String, Versioned> objects = new TreeMap<>();
-    /** It has all changes up to this revision; 0 before the first list. */
+    /** The revision that the cache reflects, or 0 before the first list. */
     private long revision;
 
     private volatile Watches.@Nullable Watch stream;
@@ -42,9 +42,9 @@ final class WatchCache implements AutoCloseable {
     }
 
     /**
-     * A list in pages, all at the revision of the first.
+     * The result of a list. All pages are read at the revision of the first.
      *
-     * @param objects by key, in order
+     * @param objects the objects, sorted by key
      */
     record Listing(long revision, Map<String, Versioned> objects) {
         static Listing of(Ranges.View view) {
@@ -75,7 +75,7 @@ final class WatchCache implements AutoCloseable {
         return last;
     }
 
-    /** Loads everything unless it has a revision to go on from; returns the first revision that is still wanted. */
+    /** Loads all objects unless the cache is already initialized, and returns the next revision to watch from. */
     long begin() {
         if (revision == 0) {
             Listing all = list();
@@ -86,22 +86,22 @@ final class WatchCache implements AutoCloseable {
         return revision + 1;
     }
 
-    /** The revision up to which it has everything. */
+    /** Returns the revision that the cache reflects. */
     long revision() {
         return revision;
     }
 
-    /** What it has. */
+    /** Returns the cached objects by key. */
     Map<String, Versioned> objects() {
         return objects;
     }
 
     /**
-     * Takes what the watch tells, until it has seen everything up to a revision, or the time for one operation is over. Meanwhile it asks the
-     * server how far the watch is.
+     * Applies watch responses, requesting progress notifications, until the cache reaches the given revision or the
+     * time for one operation is up.
      *
-     * @return the messages, as the checker wants them
-     * @throws StoreException when the watch has ended before it told anything
+     * @return the watch responses, in the form that the checker expects
+     * @throws StoreException if the watch fails before delivering any response
      */
     List<Object> follow(long wanted) {
         List<Object> responses = new ArrayList<>();

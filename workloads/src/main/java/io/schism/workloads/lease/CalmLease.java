@@ -10,19 +10,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * {@link Lease}, without the keys that are found during or shortly after a fault: while there is no leader nothing can expire, and a new leader
- * gives every lease its whole time again. Keys that are missing are always judged, unless the clock of a node was changed: nothing else excuses a key
- * that goes early.
+ * Runs the {@link Lease} checker, but tolerates keys that outlive their lease during or shortly after a fault: leases
+ * cannot expire without a leader, and a new leader resets every TTL. A key that disappears early is always a violation,
+ * unless a clock fault was active.
  */
 public final class CalmLease implements Checker {
     /**
-     * How long a key may outlive its lease while nothing is broken. etcd looks for expired leases twice a second and revokes them then. But a
-     * new leader, which a busy machine gets without any fault, gives every lease its whole time and an election time-out again (three seconds),
-     * after one or two seconds without a leader.
+     * How long a key may outlive its lease when no fault is active. etcd revokes expired leases every 500 ms. However,
+     * an overloaded machine can cause an election without any fault. That means 1 to 2 s without a leader, after which
+     * the new leader resets every lease to its TTL plus one election timeout (3 s in total).
      */
     public static final Duration SLACK = Duration.ofSeconds(6);
 
-    /** For so long after its healing a fault may cost another election: a node comes back with a higher term and deposes the leader. */
+    /** How long after healing a fault can still cause an election, when a node rejoins with a higher term. */
     private static final Duration SHADOW = Duration.ofSeconds(10);
 
     @Override
@@ -38,7 +38,7 @@ public final class CalmLease implements Checker {
         return new Lease(SLACK, time -> during(clocks, time), time -> during(faults, time)).check(history, budget);
     }
 
-    /** Whether it was during or shortly after one of these faults. */
+    /** Returns whether the time is during or shortly after one of the faults. */
     private static boolean during(List<FaultPeriod> faults, long time) {
         return faults.stream()
                 .anyMatch(fault -> time >= fault.from() && (!fault.healed() || time < fault.to() + SHADOW.toNanos()));

@@ -15,10 +15,12 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps some groups of leases at a time, each with a number, a length, a life and a rhythm of its own, drawn from the seed. Whichever thread is free
- * renews a group when that is due, and another one does so when the first is not answered soon. So leases are renewed through every node, and live
- * on when one of them is cut off. Others read the keys. At the end of its life a group is revoked, renewed once more through every node, which must fail,
- * or left to run out. Immutable.
+ * Maintains several groups of leases, each with a random size, TTL, lifetime and keep-alive interval. Immutable.
+ *
+ * <p>Any free thread sends a keep-alive that is due, and another thread retries if there is no prompt response.
+ * Keep-alives thus go through every node, and leases survive the isolation of one node. The remaining threads read the
+ * keys. At the end of its lifetime a group is either left to expire, or revoked and then sent one more keep-alive
+ * through every node, which must fail.
  */
 final class LeaseGenerator implements Generator {
     static final String GRANT = "grant";
@@ -58,16 +60,16 @@ final class LeaseGenerator implements Generator {
     }
 
     /**
-     * Leases that are granted, renewed and ended together. Times in nanoseconds.
+     * Leases that are granted, kept alive and ended together. Times are in nanoseconds.
      *
-     * @param ttl the time to live
-     * @param rhythm time between two renewals
-     * @param life until when they are renewed; while they are not granted, for how long they will be
-     * @param revoked whether they are revoked at the end
-     * @param asked when a renewal was sent last
-     * @param renewed when the last renewal that succeeded had been sent
-     * @param read when the keys were read last
-     * @param late through how many nodes it is still to be renewed after the revocation
+     * @param ttl the TTL of each lease
+     * @param rhythm the interval between keep-alives
+     * @param life the time at which keep-alives stop; until the grant succeeds, the lifetime as a duration
+     * @param revoked whether to revoke the leases at the end
+     * @param asked when the last keep-alive was sent
+     * @param renewed when the last successful keep-alive was sent
+     * @param read when the keys were last read
+     * @param late the number of nodes that have yet to receive a keep-alive after the revocation
      */
     private record Group(
             long number,
@@ -83,7 +85,7 @@ final class LeaseGenerator implements Generator {
             int late) {
         static final Group EMPTY = new Group(0, 0, 0, 0, 0, false, Phase.EMPTY, 0, 0, 0, 0);
 
-        /** A few leases for a moment, as locks want them; most are revoked. */
+        /** Returns a small, short-lived group, as locks would use. Most such groups are revoked. */
         static Group brief(long number, RandomGenerator random, long now) {
             long ttl = SECOND * (random.nextBoolean() ? 2 : 3 + random.nextInt(8));
             long life = (100 + random.nextInt(2_000)) * MILLI;
@@ -138,7 +140,7 @@ final class LeaseGenerator implements Generator {
             return new Group(number, size, ttl, rhythm, life, revoked, phase, asked, renewed, read, renewals);
         }
 
-        /** What is to be done now, or null. */
+        /** Returns the function of the operation that is due now, or null if there is none. */
         @Nullable String due(long now) {
             return switch (phase) {
                 case EMPTY -> GRANT;

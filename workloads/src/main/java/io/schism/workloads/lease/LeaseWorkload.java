@@ -24,7 +24,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** Keys under leases that are kept alive for a while, and then revoked or left to run out. */
+/** Attaches keys to leases that are kept alive for a while and then revoked or left to expire. */
 public final class LeaseWorkload implements SessionWorkload {
     @Override
     public String name() {
@@ -34,15 +34,16 @@ public final class LeaseWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "put keys under leases, keep them alive for a while, then revoke them or let them expire",
-                "a key exists as long as its lease, not shorter and not longer",
-                "Up to 16 groups at a time, of 1 to 50 leases each. Leases last 2 to 10 seconds and are kept alive for up to a minute, through every node."
-                        + " The seed decides, and the history says it. A key must not disappear while its lease is kept alive, and must disappear within six seconds after"
-                        + " its end. During a fault and for ten seconds after it a key may stay longer, because a new leader extends every lease. While the clock of a node"
-                        + " is changed, a key may disappear early. A leader that was cut off may confirm renewals that nobody else knows of; these do not count",
-                "leases that end early, leases that are renewed although their revocation was acknowledged, keys that never disappear, and stale reads of both",
-                "whether the last keys of a run disappear: nothing is read at the end",
-                "transactions of several steps, old revisions, watches");
+                "attach keys to leases, keep the leases alive for a while, then revoke them or let them expire",
+                "a key exists exactly as long as its lease",
+                "Up to 16 groups of 1 to 50 leases are active at a time. Leases have a TTL of 2 to 10 s and are kept alive"
+                        + " through every node for up to a minute. These values derive from the seed and appear in the history. A key"
+                        + " must exist while its lease is kept alive, and must be deleted within 6 s after the lease expires. It may"
+                        + " stay longer during a fault and for 10 s afterwards, because a new leader extends every lease. It may"
+                        + " disappear early during a clock fault. Keep-alives acknowledged by a stale leader are ignored",
+                "leases that expire early, keep-alives that succeed after an acknowledged revocation, keys that never expire, and stale reads of keys and leases",
+                "whether the last keys of a run expire, because there are no final reads",
+                "multi-step transactions, historical reads, watches");
     }
 
     @Override
@@ -66,7 +67,7 @@ public final class LeaseWorkload implements SessionWorkload {
         return List.of(new CalmLease());
     }
 
-    /** The leases of group 7 have the numbers 7,001, 7,002 and so on, so every client can renew them. */
+    /** Derives lease IDs from the group number (7001, 7002, … for group 7), so any client can keep them alive. */
     private static final class LeaseClient implements Client {
         private static final long GROUP = 1_000;
 

@@ -9,9 +9,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** A lock that a dead holder loses after a while. Used by one thread. */
+/** A lock that expires if its holder does not release it. Not thread-safe. */
 abstract class ExpiringLock {
-    /** How long a holder that is not heard of keeps the lock. */
+    /** How long an unresponsive holder keeps the lock. */
     static final Duration TIME = Duration.ofSeconds(2);
 
     private static final String LOCK = "lock";
@@ -22,38 +22,38 @@ abstract class ExpiringLock {
         this.locks = locks;
     }
 
-    /** One that ends with a lease, where the system has leases. */
+    /** Returns a lease-based lock if the system supports leases, otherwise one based on client clocks. */
     static ExpiringLock of(Session session) {
         return session.ability(Leases.class)
                 .map(leases -> (ExpiringLock) new Leased(session.need(Locks.class), leases))
                 .orElseGet(() -> byClientsClocks(session));
     }
 
-    /** One that others take when they have seen the same holder for too long. */
+    /** Returns a lock that a client takes over after observing the same holder for too long. */
     static ExpiringLock byClientsClocks(Session session) {
         return new TakenOver(session.need(Locks.class));
     }
 
     /**
-     * Takes the lock.
+     * Tries to acquire the lock.
      *
-     * @param owner who takes it
-     * @param now nanoseconds on the owner's clock
-     * @return the token, or empty when somebody else holds it
+     * @param owner the name of the acquiring client
+     * @param now the time on the owner's clock, in nanoseconds
+     * @return the fencing token, or empty if another client holds the lock
      */
     abstract OptionalLong take(String owner, long now);
 
-    /** Whether the lock is still held with this token. */
+    /** Returns whether the lock is still held with the given token. */
     boolean holds(long token) {
         return locks.holder(LOCK).filter(holder -> holder.token() == token).isPresent();
     }
 
-    /** Gives it back; false when it was not held with this token any more. */
+    /** Releases the lock. Returns false if it was no longer held with the given token. */
     boolean release(long token) {
         return locks.release(LOCK, token);
     }
 
-    /** Ends with a lease that nobody keeps alive. */
+    /** A lock attached to a lease that is never kept alive. */
     private static final class Leased extends ExpiringLock {
         private final Leases leases;
 
@@ -68,15 +68,15 @@ abstract class ExpiringLock {
             if (!free) {
                 return OptionalLong.empty();
             }
-            // Harmless: a lease without a lock keeps nobody out.
+            // A failed grant is harmless, because a lease alone blocks no other client.
             long lease = StoreException.harmless(() -> leases.grant(TIME)).id();
             return locks.tryLock(LOCK, owner, lease);
         }
     }
 
     /**
-     * Without leases: a process that has seen the same holder for too long believes it dead and takes the lock over. The time counts from its second
-     * question on: the first may have been asked before the lock was taken.
+     * A lock without leases: a process that observes the same holder for too long presumes it dead and takes over. The
+     * timer starts at the second observation, because the first may have been invoked before the lock was acquired.
      */
     private static final class TakenOver extends ExpiringLock {
         private static final long UNKNOWN = -1;

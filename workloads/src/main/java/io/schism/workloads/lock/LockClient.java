@@ -14,26 +14,26 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongUnaryOperator;
 
-/** Takes the lock, uses the resource with its token, gives the lock back. The resource is a key. */
+/** Acquires the lock, uses the resource with the fencing token, and releases the lock. The resource is a key. */
 final class LockClient implements Client {
     private static final String RESOURCE = "resource";
 
-    /** One clock in this many is wrong. */
+    /** One in this many processes has a clock that is ahead. */
     private static final int ONE_AHEAD_IN = 3;
 
-    /** Much longer than any holder sleeps. */
+    /** The offset of those clocks, which is much longer than any holder's pause. */
     private static final Duration AHEAD = Duration.ofSeconds(10);
 
-    /** What keeps a process that has lost the lock from using the resource. */
+    /** The mechanism that stops a process from using the resource after losing the lock. */
     enum Guarding {
         NONE,
-        /** The holder asks whether it still has the lock. */
+        /** The holder checks that it still holds the lock. */
         CHECKED,
-        /** The resource refuses a lower number than the highest it has seen: here the token that came with the lock. */
+        /** The resource rejects any number below the highest it has seen. The number is the lock's fencing token. */
         FENCED,
-        /** The number is the time on the holder's clock when it got the lock. */
+        /** Fenced, but the number is the holder's clock time when it acquired the lock. */
         FENCED_BY_CLOCK,
-        /** The number is one higher than the last that the resource has seen. */
+        /** Fenced, but the number is one more than the highest that the resource has seen. */
         FENCED_BY_NEXT
     }
 
@@ -43,7 +43,7 @@ final class LockClient implements Client {
     private OptionalLong token = OptionalLong.empty();
     private long acquired;
 
-    /** A client without the lock. */
+    /** Creates a client that does not hold the lock. */
     LockClient(ExpiringLock lock, Transactions transactions, Guarding guarding) {
         this.lock = lock;
         this.transactions = transactions;
@@ -56,7 +56,9 @@ final class LockClient implements Client {
             case LockWorkload.ACQUIRE -> {
                 acquired = clock(invocation);
                 token = lock.take("p" + invocation.process(), invocation.time());
-                yield token.isPresent() ? Outcome.ok(token.getAsLong()) : Outcome.fail("another holds the lock");
+                yield token.isPresent()
+                        ? Outcome.ok(token.getAsLong())
+                        : Outcome.fail("lock is held by another process");
             }
             case LockWorkload.CHECK -> check();
             case LockWorkload.USE -> {
@@ -66,7 +68,7 @@ final class LockClient implements Client {
                 long with = token.getAsLong();
                 yield use(with)
                         ? Outcome.ok(Map.of("token", with))
-                        : Outcome.conflict("token " + with + " was refused");
+                        : Outcome.conflict("token " + with + " was rejected");
             }
             case LockWorkload.RELEASE -> {
                 if (token.isEmpty()) {
@@ -74,13 +76,13 @@ final class LockClient implements Client {
                 }
                 long returned = token.getAsLong();
                 token = OptionalLong.empty();
-                yield lock.release(returned) ? Outcome.ok(null) : Outcome.fail("had lost the lock");
+                yield lock.release(returned) ? Outcome.ok(null) : Outcome.fail("lock was already lost");
             }
             default -> throw Client.unknown(invocation);
         };
     }
 
-    /** A process that has lost the lock forgets its token, and so will not use the resource. */
+    /** Checks the lock. A process that has lost it discards its token and therefore does not use the resource. */
     private Outcome check() {
         boolean held = token.isPresent() && lock.holds(token.getAsLong());
         token = held ? token : OptionalLong.empty();
@@ -104,7 +106,10 @@ final class LockClient implements Client {
         };
     }
 
-    /** The resource keeps the highest number it has accepted (M. Kleppmann, <i>How to do distributed locking</i>, 2016). */
+    /**
+     * Uses a resource that stores the highest number it has accepted (M. Kleppmann, <i>How to do distributed
+     * locking</i>, 2016).
+     */
     private boolean useFenced(LongUnaryOperator numbers) {
         Optional<Versioned> last = StoreException.harmless(() -> transactions.get(RESOURCE));
         long highest = last.map(value -> Long.parseLong(value.value())).orElse(0L);

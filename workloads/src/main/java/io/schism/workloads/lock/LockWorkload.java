@@ -21,33 +21,33 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A lock that expires, and a resource that only its holder should use. */
+/** Protects a resource with a lock that expires. Only the current holder should use the resource. */
 public final class LockWorkload implements SessionWorkload {
     static final String ACQUIRE = "acquire";
     static final String CHECK = "check";
     static final String USE = "use";
     static final String RELEASE = "release";
 
-    /** Longer than the lock lasts. */
+    /** How long a paused holder sleeps, which is longer than the lock's TTL. */
     private static final Duration NAP = ExpiringLock.TIME.plusMillis(1_500);
 
     private static final int ONE_SLEEPER_IN = 6;
 
-    /** A process asks for the lock at most this often: asking while somebody else holds it tests nothing. */
+    /** The minimum interval between a process's attempts to acquire the lock. Polling a held lock tests nothing. */
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);
 
     /**
-     * A process that does not sleep waits after it gave the lock back. Otherwise the processes of the fastest node would pass it on among
-     * themselves, and no sleeper would ever get it.
+     * The delay after a release, for processes that never pause. Without it, the processes on the fastest node would
+     * pass the lock among themselves and starve the pausing ones.
      */
     private static final Duration AFTER_RELEASE = Duration.ofMillis(500);
 
-    /** Longer than the last holder can keep the lock. */
+    /** The time limit of the final phase, which is longer than the last holder can keep the lock. */
     private static final Duration LAST_TURN = ExpiringLock.TIME.multipliedBy(4);
 
     private static final String DETAILS =
-            "The lock expires after two seconds. Sometimes a client that holds it is paused for longer than that. ";
-    private static final String PROMISE = "the resource accepts no old token after a newer one";
+            "The lock expires after 2 s. Some clients pause for longer than that while they hold it. ";
+    private static final String PROMISE = "the resource never accepts an older token after a newer one";
 
     private final Guarding guarding;
 
@@ -55,27 +55,27 @@ public final class LockWorkload implements SessionWorkload {
         this.guarding = guarding;
     }
 
-    /** The holder uses the resource because it once got the lock. */
+    /** Returns the variant in which the holder assumes that it still holds the lock. */
     public static LockWorkload unguarded() {
         return new LockWorkload(Guarding.NONE);
     }
 
-    /** The holder checks that it still has the lock, and then uses the resource. */
+    /** Returns the variant in which the holder checks the lock before it uses the resource. */
     public static LockWorkload checked() {
         return new LockWorkload(Guarding.CHECKED);
     }
 
-    /** The resource itself refuses a token once it has seen a greater one. */
+    /** Returns the variant in which the resource rejects a token after seeing a higher one. */
     public static LockWorkload fenced() {
         return new LockWorkload(Guarding.FENCED);
     }
 
-    /** As {@link #fenced}, but with the time on the holder's clock as its number. */
+    /** Returns a variant of {@link #fenced} that uses the holder's clock time instead of the token. */
     public static LockWorkload fencedByClock() {
         return new LockWorkload(Guarding.FENCED_BY_CLOCK);
     }
 
-    /** As {@link #fenced}, but the holder makes its number itself: one higher than the last. */
+    /** Returns a variant of {@link #fenced} in which the holder picks the last number plus one instead of the token. */
     public static LockWorkload fencedByNext() {
         return new LockWorkload(Guarding.FENCED_BY_NEXT);
     }
@@ -96,35 +96,35 @@ public final class LockWorkload implements SessionWorkload {
         return switch (guarding) {
             case NONE ->
                 Description.ofLesson(
-                        "use a resource under a lock that expires, without checking it again",
+                        "use a resource under an expiring lock, without checking that they still hold it",
                         PROMISE,
-                        DETAILS + "Nothing guards the resource, so two processes use it at a time");
+                        DETAILS + "Nothing guards the resource, so two processes use it at the same time");
             case CHECKED ->
                 Description.ofLesson(
                         "check that they still hold a lock, then use the resource",
                         PROMISE,
-                        DETAILS + "The holder may fall asleep between the check and the use");
+                        DETAILS + "The holder can pause between checking the lock and using the resource");
             case FENCED ->
                 new Description(
-                        "use a resource that checks tokens, under a lock that expires",
+                        "use a resource that checks fencing tokens, under an expiring lock",
                         PROMISE,
                         DETAILS
-                                + "The resource refuses a token when it has seen a higher one. This must work during all faults",
-                        "tokens that are given out twice or go back, and writes with old tokens that are accepted",
-                        "two clients that both believe that they hold the lock: this is allowed",
-                        "the store's own lock service, ranges, old revisions, leases, watches");
+                                + "The resource rejects a token once it has seen a higher one. This must hold under every fault",
+                        "tokens that are issued twice or decrease, and writes that are accepted with a stale token",
+                        "two clients that both believe they hold the lock, which is allowed",
+                        "the store's own lock API, range reads, historical reads, leases, watches");
             case FENCED_BY_CLOCK ->
                 Description.ofLesson(
-                        "use a resource that refuses old time stamps, with clocks that differ",
+                        "use a resource that rejects old timestamps, while their clocks are skewed",
                         PROMISE,
                         DETAILS
-                                + "The resource refuses an older time than the latest it has seen. One clock in three is ten seconds ahead, so its time is never old");
+                                + "The resource rejects a timestamp older than the latest it has seen. One clock in three is 10 s ahead, so its timestamps are accepted even after the lock has expired");
             case FENCED_BY_NEXT ->
                 Description.ofLesson(
-                        "use a resource that refuses low numbers, and choose the next number themselves",
+                        "use a resource that rejects low numbers, but pick the next number themselves",
                         PROMISE,
                         DETAILS
-                                + "The resource refuses a lower number than the highest it has seen. A client takes one more than that, so it is never refused");
+                                + "The resource rejects a number below the highest it has seen. Each client picks that number plus one, so it is never rejected");
         };
     }
 
@@ -139,9 +139,9 @@ public final class LockWorkload implements SessionWorkload {
     }
 
     /**
-     * Each process acquires, uses the resource, releases, again and again. One in six always sleeps before it uses the resource, after the check
-     * if it checks. If all slept now and then, one sleeper would follow another, and the first would wake before anybody has used the resource
-     * with a newer token.
+     * Each process repeatedly acquires the lock, uses the resource, and releases the lock. One process in six always
+     * pauses before using the resource (after the check, if any). If every process paused occasionally, two pauses
+     * could follow each other, and the first holder would wake before the resource had seen a newer token.
      */
     @Override
     public Generator generator(WorkloadOptions options) {
@@ -149,7 +149,10 @@ public final class LockWorkload implements SessionWorkload {
                 Math.max(1, options.concurrency() / ONE_SLEEPER_IN), forEver(round(true)), forEver(round(false)));
     }
 
-    /** Until a process that does not sleep has used the resource: a store that was rolled back shows when it hands out the next token. */
+    /**
+     * Runs until a process has used the resource once more, so that the next token exposes a store that was rolled
+     * back.
+     */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.timeLimit(
@@ -179,7 +182,9 @@ public final class LockWorkload implements SessionWorkload {
         return Generators.once(Task.of(f, null));
     }
 
-    /** Only a process without any guard relies on mutual exclusion. Locks of other clients may have no tokens. */
+    /**
+     * Checks mutual exclusion only for the unguarded variant, which relies on it. Imported histories may lack tokens.
+     */
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         return guarding == Guarding.NONE

@@ -18,12 +18,12 @@ import io.schism.workloads.lock.LockClient.Guarding;
 import java.time.Duration;
 import java.util.List;
 
-/** A lock for a certain time, among processes whose clocks do not run equally fast. Nobody sleeps. */
+/** Uses a time-limited lock among processes whose clocks run at different speeds. No process pauses. */
 public final class TimedLockWorkload implements SessionWorkload {
-    /** One clock in so many gains a second each second. */
+    /** One in this many processes has a clock that runs at double speed. */
     private static final int ONE_FAST_IN = 3;
 
-    /** Less than half of the lock's time, which is what passes in truth when a fast clock has counted all of it. */
+    /** Less than half the lock's TTL, which is the real time that passes while a fast clock counts the full TTL. */
     private static final Duration EARLY = ExpiringLock.TIME.multipliedBy(2).dividedBy(5);
 
     private static final Duration BETWEEN_STEPS = Duration.ofMillis(100);
@@ -35,12 +35,12 @@ public final class TimedLockWorkload implements SessionWorkload {
         this.use = use;
     }
 
-    /** Holders use the resource until the lock's time is up. */
+    /** Returns the variant in which holders use the resource for the lock's full TTL. */
     public static TimedLockWorkload tooLong() {
         return new TimedLockWorkload(ExpiringLock.TIME);
     }
 
-    /** Holders stop so early that no clock matters that runs at most twice as fast. */
+    /** Returns the variant in which holders stop early enough to tolerate clocks that run up to twice as fast. */
     public static TimedLockWorkload early() {
         return new TimedLockWorkload(EARLY);
     }
@@ -52,21 +52,21 @@ public final class TimedLockWorkload implements SessionWorkload {
 
     @Override
     public Description description() {
-        String promise = "the resource accepts no old token after a newer one";
+        String promise = "the resource never accepts an older token after a newer one";
         String details =
-                "A client takes the lock over when another client has held it for two seconds. One clock in three runs twice as fast. ";
+                "A client takes over the lock once another client has held it for 2 s. One clock in three runs at double speed. ";
         return use.equals(EARLY)
                 ? new Description(
-                        "use a resource for less than half of the time of its lock",
+                        "use a resource for less than half of the lock's TTL",
                         promise,
-                        details + "Holders stop after 0.8 s, before any clock can have counted two seconds",
-                        "locks that are given to two processes, tokens that go back",
-                        "leases of the store itself",
-                        "the store's own lock service, ranges, old revisions, leases, watches")
+                        details + "Holders stop after 0.8 s, before any clock can have counted 2 s",
+                        "locks that are granted to two processes, and tokens that decrease",
+                        "bugs in the store's own leases",
+                        "the store's own lock API, range reads, historical reads, leases, watches")
                 : Description.ofLesson(
-                        "use a resource until its lock expires, with clocks of different speed",
+                        "use a resource until the lock expires, while their clocks run at different speeds",
                         promise,
-                        details + "So a client continues for one second after another client took its lock");
+                        details + "As a result, a holder keeps using the resource for 1 s after losing the lock");
     }
 
     @Override
@@ -81,7 +81,7 @@ public final class TimedLockWorkload implements SessionWorkload {
                 use.toNanos());
     }
 
-    /** Each process acquires the lock, uses the resource until it must stop, and releases the lock, again and again. */
+    /** Each process repeatedly acquires the lock, uses the resource until its time is up, and releases the lock. */
     @Override
     public Generator generator(WorkloadOptions options) {
         return Generators.eachProcess(Generators.cycle(
@@ -102,7 +102,7 @@ public final class TimedLockWorkload implements SessionWorkload {
         return List.of(new Fencing());
     }
 
-    /** Looks at its clock before each use. */
+    /** A lock client that checks its own clock before each use of the resource. */
     private static final class TimedClient implements Client {
         private final LockClient client;
         private final long use;
@@ -121,7 +121,7 @@ public final class TimedLockWorkload implements SessionWorkload {
                 acquired = here.time();
             }
             return here.f().equals(LockWorkload.USE) && here.time() - acquired >= use
-                    ? Outcome.unasked("its time is up")
+                    ? Outcome.unasked("hold time elapsed")
                     : client.invoke(here);
         }
 

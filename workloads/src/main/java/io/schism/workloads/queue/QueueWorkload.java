@@ -28,19 +28,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Queues, first in, first out. */
+/** Enqueues to and dequeues from FIFO queues. */
 public final class QueueWorkload implements SessionWorkload {
     private static final String ENQUEUE = "enqueue";
     static final String DEQUEUE = "dequeue";
 
     /**
-     * Queues are short-lived: a dequeue of unknown outcome may have taken any element, and each one more multiplies the orders that the checker
-     * has to try.
+     * Keeps queues short-lived, because an indeterminate dequeue may have removed any element, and each one multiplies
+     * the checker's search space.
      */
     private static final int OPERATIONS_PER_QUEUE = 100;
 
     private static final int CRASHES_PER_QUEUE = 2;
-    /** Bounds a queue that never gets empty. */
+    /** Bounds the final drain of a queue that never becomes empty. */
     private static final int LAST_DEQUEUES = 5_000;
 
     @Override
@@ -51,12 +51,12 @@ public final class QueueWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "put elements into queues and take them out",
-                "each queue is linearizable, first in, first out",
-                "The revisions of the writes define the order. At the end all queues are emptied",
-                "lost and duplicate elements, wrong order, and queues that seem empty but are not",
-                "an element that was lost while a dequeue with unknown outcome could have taken it",
-                "old revisions, leases, watches");
+                "enqueue and dequeue elements",
+                "each queue is a linearizable FIFO queue",
+                "Elements are ordered by the revision at which they were written. The final phase drains all queues",
+                "lost or duplicated elements, reordering, and non-empty queues that appear empty",
+                "a lost element that an indeterminate dequeue could have removed",
+                "historical reads, leases, watches");
     }
 
     @Override
@@ -69,7 +69,7 @@ public final class QueueWorkload implements SessionWorkload {
         return new QueueClient(session.need(Transactions.class), session.need(Ranges.class));
     }
 
-    /** As many enqueues as dequeues, so that queues are empty now and then. */
+    /** Mixes enqueues and dequeues evenly, so that queues are sometimes empty. */
     @Override
     public Generator generator(WorkloadOptions options) {
         int threads = options.threadsPerKey();
@@ -97,7 +97,7 @@ public final class QueueWorkload implements SessionWorkload {
                 .toArray(Generator[]::new));
     }
 
-    /** Ends when the queue was seen empty. */
+    /** Stops once a dequeue finds the queue empty. */
     private record UntilEmpty(Object queue, boolean empty, Generator inner) implements Generator {
         @Override
         public Next next(Context context) {
@@ -125,8 +125,9 @@ public final class QueueWorkload implements SessionWorkload {
     }
 
     /**
-     * A queue is a prefix, each element a key under it, in the order of the revisions at which the keys were created. The first is taken by
-     * deleting it if nobody has: revisions only grow, so whatever was first when all were listed stays first as long as it is there.
+     * Stores each element as a key under the queue's prefix, ordered by create_revision. A dequeue lists the keys and
+     * deletes the first in a guarded transaction. Revisions only increase, so that key remains the head for as long as
+     * it exists.
      */
     private record QueueClient(Transactions store, Ranges ranges) implements Client {
         @Override
@@ -155,15 +156,15 @@ public final class QueueWorkload implements SessionWorkload {
             try {
                 return store.run(Txn.of(new Delete(key)).onlyIf(untouched)).succeeded()
                         ? Outcome.ok(element)
-                        : Outcome.conflict("another was faster");
+                        : Outcome.conflict("concurrent update");
             } catch (StoreException e) {
-                // Only here is it known which element it was.
+                // Record which element the dequeue tried to remove, for ResolvedQueue.
                 Outcome outcome = Outcome.of(e, false);
                 return outcome.type() == Operation.Type.INFO ? outcome.about(element) : outcome;
             }
         }
 
-        /** Never: a queue that was asked for its first element may have lost it. */
+        /** Returns false, because a dequeue also modifies the queue. */
         @Override
         public boolean readOnly(Operation invocation) {
             return false;

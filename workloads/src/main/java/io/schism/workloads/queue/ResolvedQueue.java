@@ -15,12 +15,14 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Judges a queue whose dequeues of unknown outcome say which element they went for. Without that, each of them may have taken any element, and a
- * few of them spend every budget. If somebody else dequeued the element, they did not take it. If nobody did, the first that went for it gets
- * it, as if it had ended at the very end: no other had more time for it. Should nobody have taken the element in truth, it was still first in
- * the queue when all was over, and taking it then is legal.
+ * Resolves indeterminate dequeues before checking a queue, using the element that each one tried to remove. Otherwise
+ * each could have removed any element, and a few of them would exhaust the checker's budget.
  *
- * @param judge what judges the history without dequeues of unknown outcome
+ * <p>If another dequeue returned the element, the indeterminate ones failed. If none did, the earliest attempt, which
+ * has the widest interval, succeeds at the end of the history. This is sound even if the element was never removed: it
+ * is then still the head of the queue at the end, so dequeuing it there is legal.
+ *
+ * @param judge the checker for the resolved history
  */
 record ResolvedQueue(Checker judge) implements Checker {
     @Override
@@ -41,7 +43,7 @@ record ResolvedQueue(Checker judge) implements Checker {
                 taken.add(element(operation));
             }
             if (operation.type() == Operation.Type.INFO) {
-                // Candidates are compared by their invocations: the first has the longest time.
+                // Keep the attempt that was invoked first, because it has the widest interval.
                 wanted.merge(
                         element(operation),
                         i,

@@ -10,10 +10,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks a node for what it held before an outage, as soon as it answers again. Keys are given up meanwhile, so otherwise only the final reads would ask,
- * and by then a node that had forgotten something has caught up.
+ * Rereads the last key that a thread read before an outage, as soon as its node responds again. The workload moves on
+ * to new keys during the outage, so otherwise only the final reads would revisit the key, and a node that had lost data
+ * would have caught up by then.
  *
- * @param readers by thread, those that have had an answer to a read
+ * @param readers the state of each thread that has completed a read, by thread
  */
 record ReadsAfterOutage(Generator inner, Map<Integer, Reader> readers) implements Generator {
     enum Stage {
@@ -22,7 +23,7 @@ record ReadsAfterOutage(Generator inner, Map<Integer, Reader> readers) implement
         BACK
     }
 
-    /** A thread that reads, and the key of its last answer before an outage. */
+    /** The state of a reading thread, with the key of its last successful read before an outage. */
     record Reader(@Nullable Object key, Stage stage) {}
 
     ReadsAfterOutage(Generator inner) {

@@ -27,7 +27,7 @@ public final class RegisterWorkload implements SessionWorkload {
     private static final String WRITE = "write";
     private static final String CAS = "cas";
 
-    /** Few values, so that a compare-and-set now and then meets the value it expects. */
+    /** A small range of values, so that compare-and-set succeeds reasonably often. */
     private static final int VALUES = 5;
 
     private static final FinalReads FINAL_READS = FinalReads.ofKeys(READ);
@@ -42,11 +42,11 @@ public final class RegisterWorkload implements SessionWorkload {
         return new Description(
                 "read, write and compare-and-set many registers",
                 "each register is linearizable",
-                "Each key is read and written through every node. A node that answers again after an outage is asked for the keys it had before."
-                        + " At the end every key is read from every node",
-                "stale reads, lost writes, split brain, writes that take effect although they failed",
-                "errors that involve several keys; use a workload with transactions",
-                "deletions, reads of several keys, old revisions, leases, watches");
+                "Each key is read and written through every node. When a node recovers from an outage, clients reread the"
+                        + " keys that it served before. The final phase reads every key from every node",
+                "stale reads, lost writes, split brain, and failed writes that take effect",
+                "anomalies that involve several keys; use a transactional workload for those",
+                "deletes, multi-key reads, historical reads, leases, watches");
     }
 
     @Override
@@ -60,9 +60,10 @@ public final class RegisterWorkload implements SessionWorkload {
     }
 
     /**
-     * Half of a key's threads read; the others write, and compare-and-set twice as often. Thread {@code i} talks to node {@code i mod nodes}, so
-     * with two threads a node every node has a reader and a writer of each key: whichever side of a partition an old leader is on, somebody
-     * reads from it while others write elsewhere. With fewer threads each does both.
+     * Half of a key's threads read, and the others mix writes and compare-and-sets 1:2. Thread {@code i} is connected
+     * to node {@code i mod nodes}, so with two threads per node, every node has a reader and a writer for each key. A
+     * stale leader on either side of a partition is thus read while writes go elsewhere. With fewer threads, each
+     * thread both reads and writes.
      */
     @Override
     public Generator generator(WorkloadOptions options) {
@@ -72,8 +73,9 @@ public final class RegisterWorkload implements SessionWorkload {
     }
 
     /**
-     * One key's life. Its length varies by a tenth, so that the keys of several groups do not end together. It also ends when too many
-     * processes have crashed in it: each leaves an operation that stays open for ever and doubles the cost of the check.
+     * Returns the generator for one key. Its length varies by 10%, so that groups do not all switch keys at once. The
+     * key is also retired after too many crashed processes, because each leaves an operation open forever and doubles
+     * the cost of the check.
      */
     private static Generator oneKey(WorkloadOptions options, int threads, long key) {
         double part = 0.9 + 0.2 * new SplittableRandom(options.seed() ^ (key + 1) * 0x9E3779B97F4A7C15L).nextDouble();
@@ -110,7 +112,7 @@ public final class RegisterWorkload implements SessionWorkload {
         return List.of(CheckerCatalog.named("cas-register", options), FINAL_READS);
     }
 
-    /** Values are integers in decimal. */
+    /** Stores register values as decimal integers. */
     private record RegisterClient(KeyValue store) implements Client {
         @Override
         public Outcome invoke(Operation invocation) {
@@ -125,7 +127,7 @@ public final class RegisterWorkload implements SessionWorkload {
                     List<?> values = (List<?>) Objects.requireNonNull(invocation.value(), "value of a cas");
                     boolean done =
                             store.compareAndSet(key, String.valueOf(values.get(0)), String.valueOf(values.get(1)));
-                    yield done ? Outcome.ok(invocation.value()) : Outcome.fail("the value was another");
+                    yield done ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
                 }
                 default -> throw Client.unknown(invocation);
             };

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * The orders in the store: a key with the {@link State} of each order, and a key for each step that is done. Every step and every compensation
- * is a transaction of its own, guarded by the state that it starts from. When two clients drive the same order, one of them makes the step
- * and the other looks again.
+ * Stores orders as one key for the {@link State} of each order and one key per completed step. Every step and
+ * compensation is a separate transaction, guarded by the state it starts from. If two clients drive the same order, one
+ * wins the step and the other rereads the state.
  */
 final class OrderStore {
-    /** A client that drives an order is overtaken at most once a step, forwards and backwards. */
+    /** Bounds the retries. A client loses the race at most once per step and once per compensation. */
     private static final int LOOKS = 4 * State.STEPS;
 
     private final Transactions transactions;
@@ -31,18 +31,19 @@ final class OrderStore {
         this.transactions = transactions;
     }
 
-    /** Begins an order with its first step; false when somebody gave it up before. */
+    /** Starts an order with its first step. Returns false if the order was already aborted. */
     boolean begin(long order) {
         Txn both = Txn.of(new Put(key(order), State.BEGUN.text()), new Put(step(order, 1), "done"));
         return transactions.run(both.onlyIf(Comparison.absent(key(order)))).succeeded();
     }
 
     /**
-     * Drives the order to its end.
+     * Drives the order to a terminal state.
      *
-     * @param from where it is
-     * @param refusedAt the step that turns out to be impossible, so that all before it are undone; 0 for none
-     * @return whether it is whole; otherwise it is undone. Empty when the store has lost it: no order is ever removed
+     * @param from the order's current state
+     * @param refusedAt the step that fails, causing all earlier steps to be compensated, or 0 for none
+     * @return true if the order completed, false if it was compensated, or empty if the store lost it (clients never
+     *     delete orders)
      */
     Optional<Boolean> goOn(long order, State from, int refusedAt) {
         State state = from;
@@ -59,7 +60,7 @@ final class OrderStore {
             state = found.get();
         }
         if (!state.ended()) {
-            throw new StoreException(Kind.OTHER, "order " + order + " is still at " + state.text(), null);
+            throw new StoreException(Kind.OTHER, "order " + order + " is still in state " + state.text(), null);
         }
         return Optional.of(state.whole());
     }
@@ -90,8 +91,8 @@ final class OrderStore {
     }
 
     /**
-     * Ends the orders from the first to the one before {@code to}: what is paid is shipped, everything else undone. An order that has not begun
-     * is given up, because its first step may still be on its way and would leave it half done later.
+     * Finishes the orders in {@code [from, to)}: paid orders are shipped and all others compensated. An order that has
+     * not started is aborted, because its first step may still be in flight and would leave it incomplete.
      */
     void settle(long from, long to) {
         for (int look = 0; look < LOOKS; look++) {
@@ -131,7 +132,9 @@ final class OrderStore {
         return states;
     }
 
-    /** Which steps of each order are done, all seen at one moment: {@code {"order": n, "steps": [true, true, false]}}. */
+    /**
+     * Reads the completed steps of each order in one snapshot, as {@code {"order": n, "steps": [true, true, false]}}.
+     */
     List<Map<String, Object>> inspect(long from, long to) {
         List<String> keys = new ArrayList<>();
         for (long order = from; order < to; order++) {
@@ -164,17 +167,17 @@ final class OrderStore {
     }
 
     /**
-     * How far an order is.
+     * The progress of an order.
      *
-     * @param forward whether it goes forward; otherwise it is being undone
-     * @param steps how many of its steps are done
+     * @param forward true if the order is advancing, false if it is being compensated
+     * @param steps the number of completed steps
      */
     record State(boolean forward, int steps) {
         static final int STEPS = 3;
         static final State BEGUN = new State(true, 1);
         static final State UNDONE = new State(false, 0);
 
-        /** As the store keeps it: {@code +2}, {@code -1}. */
+        /** Parses the stored form, such as {@code +2} or {@code -1}. */
         static State of(String text) {
             return new State(text.startsWith("+"), Integer.parseInt(text.substring(1)));
         }

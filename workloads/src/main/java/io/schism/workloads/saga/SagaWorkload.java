@@ -22,13 +22,13 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 
-/** Places orders in three steps, each of which can be compensated, and settles those that were left half done. */
+/** Places orders as three-step sagas with compensations, and settles the orders that were left incomplete. */
 public final class SagaWorkload implements SessionWorkload {
     private static final String PLACE = "place";
     private static final String SETTLE = "settle";
     private static final String INSPECT = "inspect";
 
-    /** Orders that are settled or inspected at once: with three reads each they fit into one transaction of etcd, which takes 128. */
+    /** Orders per settle or inspect operation. At three reads each, they fit etcd's limit of 128 per transaction. */
     private static final long BATCH = 25;
 
     private static final int RECENT = 4;
@@ -43,12 +43,12 @@ public final class SagaWorkload implements SessionWorkload {
     public Description description() {
         return new Description(
                 "place orders in three steps, each with a compensation",
-                "in the end every order is complete or completely undone, and stays so",
-                "The steps are stock, payment and shipment, each in its own transaction. Any client may finish or undo an order that another client"
-                        + " left incomplete. At the end all orders are finished or undone, and then read",
-                "steps that are lost, partly executed, or executed after the order was undone",
-                "missing isolation: other clients may see the single steps of an order",
-                "deletions, ranges, old revisions, leases, watches");
+                "every order ends up either complete or fully compensated, and stays that way",
+                "The steps are stock, payment and shipment, each in its own transaction. Any client may complete or"
+                        + " compensate an order that another client left unfinished. The final phase settles all orders and then reads them",
+                "steps that are lost, partially applied, or applied after the order was compensated",
+                "isolation anomalies, because a saga exposes its intermediate steps by design",
+                "deletes, range reads, historical reads, leases, watches");
     }
 
     @Override
@@ -61,7 +61,10 @@ public final class SagaWorkload implements SessionWorkload {
         return new SagaClient(new OrderStore(session.need(Transactions.class)));
     }
 
-    /** Half of the operations place orders, of which every third is refused at some step; the rest settles or inspects recent ones. */
+    /**
+     * Half of the operations place orders, a third of which fail at some step. The rest settle or inspect recent
+     * orders.
+     */
     @Override
     public Generator generator(WorkloadOptions options) {
         return Generators.unfold(0L, (next, random) -> {
@@ -78,7 +81,7 @@ public final class SagaWorkload implements SessionWorkload {
         });
     }
 
-    /** On the orders from the first to the one before {@code to}. */
+    /** Returns a task for the orders in {@code [from, to)}. */
     private static Task range(String f, long from, long to) {
         return Task.of(f, new TreeMap<>(Map.of("from", from, "to", to)));
     }
@@ -133,7 +136,7 @@ public final class SagaWorkload implements SessionWorkload {
 
         private Outcome place(long order, int refusedAt) {
             if (!orders.begin(order)) {
-                return Outcome.fail("the order was given up before it began");
+                return Outcome.fail("order was aborted before it started");
             }
             String end = StoreException.halfway(() -> orders.goOn(order, OrderStore.State.BEGUN, refusedAt))
                     .map(whole -> whole ? "whole" : "undone")

@@ -22,8 +22,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds elements, each a key of its own, and reads them from a cache that it keeps up to date: it loads everything once, then follows the changes. Used
- * by one thread.
+ * Writes each element as its own key and serves reads from a local cache, which is loaded once and then updated by a
+ * watch. Not thread-safe.
  */
 final class CachingClient implements Client {
     private static final Duration PATIENCE = Duration.ofMillis(500);
@@ -33,15 +33,15 @@ final class CachingClient implements Client {
     private final PositionedStore store;
     private final boolean careful;
     private final Map<String, TreeSet<Long>> cache = new HashMap<>();
-    /** The cache has all changes up to this position, or so it believes. */
+    /** The revision that the client believes its cache reflects. */
     private long position = EMPTY;
 
     private @Nullable Feed feed;
 
     /**
-     * A client with an empty cache.
+     * Creates a client with an empty cache.
      *
-     * @param careful whether it loads everything again when it has missed changes
+     * @param careful whether to reload the cache after missing events to compaction
      */
     CachingClient(PositionedStore store, boolean careful) {
         this.store = store;
@@ -65,7 +65,7 @@ final class CachingClient implements Client {
         };
     }
 
-    /** Brings the cache up to this position of the store. */
+    /** Applies events until the cache reaches the given revision. */
     private void follow(long now) {
         if (position == EMPTY) {
             Found all = (Found) store.answer(new Get(Keys.prefix(PREFIX)));
@@ -76,7 +76,7 @@ final class CachingClient implements Client {
         while (position < now) {
             Told told = next(now);
             told.changes().forEach(this::take);
-            position = Math.max(position, told.position()); // a message without changes may say 0
+            position = Math.max(position, told.position()); // an empty response may have revision 0
         }
     }
 
@@ -85,7 +85,9 @@ final class CachingClient implements Client {
             feed = feed == null ? store.changes(position + 1) : feed;
             return feed.next(PATIENCE)
                     .orElseThrow(() -> new StoreException(
-                            Kind.TIMEOUT, "the cache is at " + position + ", the store at " + now, null));
+                            Kind.TIMEOUT,
+                            "the cache is at revision " + position + " but the store is at revision " + now,
+                            null));
         } catch (StoreException e) {
             close();
             if (e.kind() == Kind.COMPACTED) {
@@ -97,7 +99,7 @@ final class CachingClient implements Client {
 
     private void take(Entry entry) {
         if (!entry.key().startsWith(PREFIX)) {
-            return; // somebody else's
+            return; // not a key of this workload
         }
         String[] names = entry.key().substring(PREFIX.length()).split("/");
         cache.computeIfAbsent(names[0], set -> new TreeSet<>()).add(Long.parseLong(names[1]));

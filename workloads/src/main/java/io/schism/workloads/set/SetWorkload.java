@@ -29,11 +29,11 @@ public final class SetWorkload implements SessionWorkload {
     static final String ADD = "add";
     static final String READ = "read";
 
-    /** Where reads are answered. */
+    /** The source that serves reads. */
     private enum Source {
         STORE,
         CACHE,
-        /** One that goes on when it has missed changes. */
+        /** A cache that ignores missed events. */
         CARELESS_CACHE
     }
 
@@ -43,17 +43,17 @@ public final class SetWorkload implements SessionWorkload {
         this.source = source;
     }
 
-    /** Each set is one key of the store. */
+    /** Returns the {@code set} workload, which stores each set under one key. */
     public static SetWorkload stored() {
         return new SetWorkload(Source.STORE);
     }
 
-    /** Clients keep all sets in a cache and follow the changes. */
+    /** Returns the {@code cache} workload, whose clients cache all sets and watch for changes. */
     public static SetWorkload cached() {
         return new SetWorkload(Source.CACHE);
     }
 
-    /** The same, but nobody thought of changes that can be missed. */
+    /** Returns the {@code cache-naive} lesson, whose clients ignore missed events. */
     public static SetWorkload carelesslyCached() {
         return new SetWorkload(Source.CARELESS_CACHE);
     }
@@ -73,20 +73,20 @@ public final class SetWorkload implements SessionWorkload {
             case STORE -> ofStore();
             case CACHE ->
                 new Description(
-                        "keep a cache of all sets, follow the changes on their node, and read from it",
-                        "a cache that has received all changes is complete",
-                        "Before a read, the client asks the store for its newest revision and waits for all changes up to it. If the node no longer"
-                                + " has the changes that the cache needs, the client loads everything again",
-                        "changes that a node does not send, or sends too late, also after it has received a snapshot",
-                        "changes that are sent twice or in the wrong order",
-                        "deletions, compare-and-set, old revisions, leases");
+                        "cache all sets, keep the cache current with a watch, and read from the cache",
+                        "a cache that has applied every event is complete",
+                        "Before a read, the client fetches the store's current revision and waits for all events up to it. If the"
+                                + " node has compacted the events that the cache needs, the client reloads the cache",
+                        "events that a node omits or delivers too late, including after it installs a snapshot",
+                        "duplicated or reordered events",
+                        "deletes, compare-and-set, historical reads, leases");
             case CARELESS_CACHE ->
                 new Description(
-                        "do the same as for `cache`, but ignore that they have missed changes",
-                        "a cache that has received all changes is complete",
-                        "If the node no longer has the changes that the cache needs, the client continues with the next ones",
-                        "nothing about the system. This is a lesson: the mistake is in the client, and shows when a node has received a"
-                                + " snapshot (`ratis`, with a small `snapshot-threshold`)",
+                        "behave as in `cache`, but ignore missed events",
+                        "a cache that has applied every event is complete",
+                        "If the node has compacted the events that the cache needs, the client skips them",
+                        "nothing about the system. This is a lesson: the bug is in the client, and it appears when a node installs a"
+                                + " snapshot (`ratis` with a small `snapshot-threshold`)",
                         "",
                         "",
                         true);
@@ -96,11 +96,11 @@ public final class SetWorkload implements SessionWorkload {
     private static Description ofStore() {
         return new Description(
                 "add elements to sets with compare-and-set, and read them",
-                "nothing acknowledged is lost, nothing read is stale",
-                "Each set is one key that holds all its elements. At the end every set is read again, from every node",
-                "acknowledged elements that are lost, disappear and return, appear twice or were never added; stale reads",
-                "a wrong order of additions",
-                "deletions, reads of several keys, old revisions, leases, watches");
+                "no acknowledged element is lost, and no read is stale",
+                "Each set is stored under one key. The final phase reads every set from every node",
+                "elements that are lost, vanish and reappear, appear twice or were never added, and stale reads",
+                "reordered additions",
+                "deletes, multi-key reads, historical reads, leases, watches");
     }
 
     @Override
@@ -116,8 +116,8 @@ public final class SetWorkload implements SessionWorkload {
     }
 
     /**
-     * As many additions as reads, on one set after another: every read carries the whole set, so it must not grow for ever. Who has a cache only reads: an
-     * addition without an answer ends its process, and the next one would begin with a new cache.
+     * Mixes adds and reads evenly and retires each set after a while, because every read returns the whole set. Threads
+     * that have a cache only read: an indeterminate add would crash the process and discard its cache.
      */
     @Override
     public Generator generator(WorkloadOptions options) {
@@ -151,7 +151,7 @@ public final class SetWorkload implements SessionWorkload {
         return List.of(CheckerCatalog.named("set-full", options.withConsistency(List.of("linearizable"))));
     }
 
-    /** Adds by reading the whole set and comparing-and-setting it to a longer one. */
+    /** Adds an element by reading the whole set and extending it with a compare-and-set. */
     private record SetClient(Transactions store) implements Client {
         @Override
         public Outcome invoke(Operation invocation) {
@@ -166,7 +166,7 @@ public final class SetWorkload implements SessionWorkload {
         private Outcome add(String key, Object element) {
             Optional<Versioned> before = StoreException.harmless(() -> store.get(key));
             boolean added = store.replace(key, before, Numbers.extended(before, element));
-            return added ? Outcome.ok(element) : Outcome.conflict("another was faster");
+            return added ? Outcome.ok(element) : Outcome.conflict("concurrent update");
         }
 
         @Override

@@ -19,29 +19,30 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Leases that nobody renews or revokes must end by themselves. Each has a key of its own. When all is healed, the run waits until those of its first half
- * are gone. On a healthy store they usually are, so this costs one read.
+ * Waits for abandoned leases to expire. Each lease has a marker key. After all faults are healed, the run polls until
+ * the keys of the leases from its first half are gone. On a correct store they usually already are, so this costs one
+ * read.
  */
 final class AbandonedLeases {
     private static final String PREFIX = "left";
     private static final Get ALL = new Get(Keys.prefix(PREFIX));
 
-    /** Longer leases are not waited for. */
+    /** The longest TTL to wait for. */
     private static final Grant SHORT = new Grant(2);
 
     private static final Duration BETWEEN_REQUESTS = Duration.ofMillis(200);
 
-    /** A little longer than the checker allows. */
+    /** Slightly longer than the checker allows for expiry. */
     private static final Duration PATIENCE = Replay.LEASE_SLACK.plusSeconds(2 * SHORT.seconds() + 2);
 
     private AbandonedLeases() {}
 
-    /** Gives a lease its own key. */
+    /** Returns the put that creates the lease's marker key. */
     static Put mark(long lease, String value) {
         return new Put(PREFIX + lease, value, lease, false);
     }
 
-    /** Reads until they are gone. The grants in between tell the checker that the leader stayed the same. */
+    /** Polls until the marker keys are gone. The interleaved grants show the checker that the leader did not change. */
     static Generator awaited(History main) {
         Set<Long> leases = grantedEarly(main);
         if (leases.isEmpty()) {

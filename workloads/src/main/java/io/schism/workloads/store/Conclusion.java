@@ -20,8 +20,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When everything is healed: one more write, whose position is the end. Then every node tells all changes up to it, from the beginning on, to a watch of
- * its own, and all keys as they were at the end. A node that has forgotten its first changes goes on where those told before end.
+ * Generates the final phase of the {@code store} workload. Writes a sentinel key, watches each node from revision 1 up
+ * to the sentinel's revision, and then reads all keys from each node at that revision. If a node has compacted, its
+ * watch resumes after the last revision already observed.
  */
 final class Conclusion implements Generator {
     private static final Keys ALL = new Keys("!", "~");
@@ -29,11 +30,11 @@ final class Conclusion implements Generator {
     private static final int TRIES = 20;
 
     private final int nodes;
-    /** All changes up to this position were told before. */
+    /** The revision up to which the main phase observed every event. */
     private final long known;
-    /** Position of the last write, or 0 while there is none. */
+    /** The revision of the sentinel write, or 0 until it succeeds. */
     private final long end;
-    /** Process that is writing it, or -1. */
+    /** The process that is writing the sentinel, or -1. */
     private final int writer;
 
     private final int writes;
@@ -41,12 +42,12 @@ final class Conclusion implements Generator {
     private final long rest;
 
     /**
-     * How far a node has told.
+     * The progress of one node's watch.
      *
-     * @param from the next position wanted
-     * @param process the process that asks for it, or -1
-     * @param failures in a row
-     * @param rest not before this time
+     * @param from the next revision to request
+     * @param process the process with a request in flight, or -1
+     * @param failures the number of consecutive failures
+     * @param rest the earliest time of the next request
      */
     private record Telling(long from, int process, int failures, long rest) {}
 
@@ -65,7 +66,7 @@ final class Conclusion implements Generator {
         this.rest = rest;
     }
 
-    /** The position up to which the changes told in this history have no gap. */
+    /** Returns the revision up to which the history's watches delivered every event. */
     private static long told(History history) {
         long known = 0;
         for (int i = 0; i < history.size(); i++) {
@@ -88,7 +89,7 @@ final class Conclusion implements Generator {
             return write(context);
         }
         boolean busy = false;
-        // With fewer threads than nodes nobody talks to the last ones.
+        // With fewer threads than nodes, the last nodes have no client.
         for (int node = 0; node < Math.min(nodes, context.threads()); node++) {
             Telling telling = tellings[node];
             if (telling.from() > end || telling.failures() >= TRIES) {

@@ -13,50 +13,51 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the generator has learnt from answers: so most comparisons hold, old positions exist, and what was written on one node is read on the others. A
- * generator is immutable; each event changes a copy, which is some kilobytes.
+ * The generator's view of the store, learned from responses. It lets the generator pick comparisons that usually
+ * succeed, revisions that exist, and keys that were just written on another node. Generators are immutable, so each
+ * event modifies a copy (a few kilobytes).
  */
 final class KnownState {
-    /** Keys that all clients share. */
+    /** The number of keys shared by all clients. */
     static final int KEYS = 12;
 
-    /** The highest position answered. */
+    /** The highest revision in any response. */
     long position = 1;
-    /** Number of the next value; each is written once. */
+    /** The counter for the next value. Each value is written only once. */
     long values;
-    /** By key: its newest entry, a deletion perhaps. */
+    /** Per key: the latest known entry, which may be a deletion. */
     final @Nullable Entry[] newest;
-    /** By node: from where on its changes are wanted. */
+    /** Per node: the next revision to watch from. */
     final long[] from;
-    /** Up to where the store may have forgotten its history; 0 when nobody asked it to. */
+    /** The highest revision that may have been compacted, or 0 if no compaction was requested. */
     long compacted;
-    /** By node: the position that is waited for ahead of all others. */
+    /** Per node: the future revision that its look-ahead watch waits for. */
     final long[] ahead;
 
-    /** By node: the position that was known when the client that only reads last asked it. */
+    /** Per node: the highest known revision when the read-only client last read from it. */
     final long[] askedFor;
-    /** By node: the shared keys that were written on another one and are to be read there, a bit each. */
+    /** Per node: a bit mask of the shared keys that were written on another node and are yet to be read here. */
     final int[] unread;
 
-    /** When the last burst began, in nanoseconds. */
+    /** The start time of the last burst, in nanoseconds. */
     long burstBegan;
-    /** How many transactions of it are still to be sent. */
+    /** The number of transactions left in the burst. */
     int burstLeft;
 
     final ClientState[] clients;
-    /** By client: the leases that it keeps alive. */
+    /** Per client: the leases that it keeps alive. */
     final Herd[] herds;
 
     /**
-     * What one client is at.
+     * The state of one client.
      *
-     * @param thread through which it sends
-     * @param asked what it has sent and has no answer to, or null
-     * @param sent when it sent its last request, in nanoseconds
-     * @param lease its lease, or 0
-     * @param granted when it got that, in nanoseconds
-     * @param held the lock or leadership it has, or null
-     * @param watch how its watch of some keys goes on, or null
+     * @param thread the thread that sends its requests
+     * @param asked the request in flight, or null
+     * @param sent when the last request was sent, in nanoseconds
+     * @param lease its lease ID, or 0
+     * @param granted when that lease was granted, in nanoseconds
+     * @param held the lock or leadership that it holds, or null
+     * @param watch the request that resumes its filtered watch, or null
      */
     record ClientState(
             int thread,
@@ -96,11 +97,11 @@ final class KnownState {
     }
 
     /**
-     * Leases that are renewed in turn. Each has a key, which goes with it.
+     * A pool of leases that are kept alive round-robin. Each has one key attached.
      *
-     * @param leases their numbers; not to be changed
-     * @param next which of them is the next
-     * @param fresh one that has no key yet, or 0
+     * @param leases the lease IDs; must not be modified
+     * @param next the index of the next lease to keep alive
+     * @param fresh a lease that has no key yet, or 0
      */
     record Herd(long[] leases, int next, long fresh) {
         static final Herd NONE = new Herd(new long[0], 0, 0);
@@ -109,7 +110,7 @@ final class KnownState {
             return new Herd(leases, next, lease);
         }
 
-        /** The fresh one has its key. */
+        /** Adds the fresh lease to the pool, now that it has a key. */
         Herd joined() {
             long[] more = Arrays.copyOf(leases, leases.length + 1);
             more[leases.length] = fresh;
@@ -120,7 +121,7 @@ final class KnownState {
             return new Herd(leases, (next + 1) % leases.length, fresh);
         }
 
-        /** The one whose turn it was is gone. */
+        /** Removes the current lease, which no longer exists. */
         Herd lost() {
             long[] fewer = Arrays.copyOf(leases, leases.length - 1);
             System.arraycopy(leases, next + 1, fewer, next, fewer.length - next);
@@ -164,7 +165,7 @@ final class KnownState {
         return (number < 10 ? "k0" : "k") + number;
     }
 
-    /** The client that sends through this thread, or -1. */
+    /** Returns the client that uses the thread, or -1. */
     int clientOn(int thread) {
         for (int client = 0; client < clients.length; client++) {
             if (clients[client].thread() == thread) {
@@ -174,10 +175,10 @@ final class KnownState {
         return -1;
     }
 
-    /** Takes note of an answer. */
+    /** Updates the state from a response. */
     void learn(StoreAnswer answer) {
         if (answer instanceof Told told) {
-            learn(told.changes()); // its position may be a wish for the future
+            learn(told.changes()); // ignore the response's revision, which may be in the future
             return;
         }
         position = Math.max(position, answer.position());
@@ -201,12 +202,12 @@ final class KnownState {
         }
     }
 
-    /** Up to here some node has told all changes. */
+    /** Returns the revision up to which some node has delivered every event. */
     long told() {
         return Arrays.stream(from).max().orElse(1) - 1;
     }
 
-    /** Which shared key this is, or -1. */
+    /** Returns the index of a shared key, or -1 for any other key. */
     static int number(String key) {
         return key.length() == 3 && key.charAt(0) == 'k' ? Integer.parseInt(key.substring(1)) : -1;
     }

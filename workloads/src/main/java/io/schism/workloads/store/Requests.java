@@ -23,9 +23,12 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Draws requests of every shape that users of a store send. For one request; it takes the values it writes from the known state. */
+/**
+ * Builds one random request, in any of the shapes that applications send. Unique values come from the
+ * {@link KnownState}.
+ */
 final class Requests {
-    /** Four keys get two thirds of the requests, so that requests meet. */
+    /** The number of hot keys. They receive two thirds of the requests, which creates contention. */
     private static final int HOT = 4;
 
     private static final int LONGEST_VALUE = 30_000;
@@ -44,13 +47,13 @@ final class Requests {
         this.sizes = sizes;
     }
 
-    /** A request that may write: half of them puts, the rest deletions and transactions. */
+    /** Returns a request that may write: half are puts, and the rest are deletes and transactions. */
     StoreRequest write() {
         int draw = random.nextInt(20);
         int key = key();
         if (draw < 10) {
             int many = draw == 0 ? random.nextInt(sizes.keys()) : 0;
-            // Keys that nobody asks for by name make answers long.
+            // These extra keys are only read by range requests. They make the responses large.
             return many < KnownState.KEYS ? put(key) : new Put("k" + (100 + many), "v" + known.values++);
         }
         if (draw < 13) {
@@ -60,15 +63,15 @@ final class Requests {
         return txn();
     }
 
-    /** A transaction that may write. */
+    /** Returns a transaction that may write. */
     Txn txn() {
         return txn(
                 0, new ArrayList<>(IntStream.range(0, KnownState.KEYS).boxed().toList()));
     }
 
     /**
-     * Forgets what was before a change that somebody has told, so that the log stays whole. Half of the time that is a deletion, for of a deleted key
-     * a store could forget everything.
+     * Returns a compaction at a revision that a watch has already delivered, so that the checker's log has no gaps.
+     * Half of the time it targets a deletion, because compaction can remove every trace of a deleted key.
      */
     Compact compact() {
         long deletion = 0;
@@ -83,7 +86,7 @@ final class Requests {
                         : Math.max(1, known.told() - random.nextInt(20)));
     }
 
-    /** A request that reads this key, perhaps with others, alone or in a transaction. */
+    /** Returns a get or a read-only transaction that reads the key, and possibly others. */
     StoreRequest read(int key) {
         if (random.nextInt(4) > 0) {
             return get(key);
@@ -98,7 +101,7 @@ final class Requests {
                 List.of(new Get(KnownState.key(key))));
     }
 
-    /** One key, or a few. Each node has two such watches. */
+    /** Returns a watch on one key or a small range. Each node has two such watches. */
     Watched watched() {
         return new Watched(
                 random.nextBoolean() ? Keys.one(KnownState.key(key())) : some(key()),
@@ -110,7 +113,7 @@ final class Requests {
         return random.nextInt(3) > 0 ? random.nextInt(HOT) : random.nextInt(KnownState.KEYS);
     }
 
-    /** A few keys from this one on. */
+    /** Returns a small range that starts at the key. */
     private Keys some(int key) {
         return new Keys(KnownState.key(key), KnownState.key(Math.min(KnownState.KEYS, key + 2 + random.nextInt(4))));
     }
@@ -122,7 +125,7 @@ final class Requests {
         return new Put(KnownState.key(key), value, draw == 0 ? lease() : 0, draw > 7);
     }
 
-    /** A lease that somebody has now, or none. */
+    /** Returns the current lease of a random client, or 0 for none. */
     private long lease() {
         return options.leases() ? known.clients[random.nextInt(known.clients.length)].lease() : 0;
     }
@@ -149,14 +152,14 @@ final class Requests {
         return Math.max(1, known.position - random.nextInt(random.nextBoolean() ? 3 : 200));
     }
 
-    /** A read in a transaction. */
+    /** Returns a read for use inside a transaction. */
     private Get get(int key, int depth) {
         return options.extras().contains(Extra.OLD_READS_IN_TRANSACTIONS) && depth == 0 && random.nextInt(3) == 0
                 ? new Get(Keys.one(KnownState.key(key)), earlier(), 0, null, Part.ENTRIES, false)
                 : plainGet(key);
     }
 
-    /** A read of the newest state, as it may stand in a transaction. */
+    /** Returns a read at the latest revision, which every store accepts inside a transaction. */
     private Get plainGet(int key) {
         int limit = random.nextInt(4) == 0 ? 1 + random.nextInt(KnownState.KEYS) : 0;
         return switch (random.nextInt(8)) {
@@ -176,9 +179,9 @@ final class Requests {
     }
 
     /**
-     * A transaction, nested perhaps.
+     * Returns a transaction, which may be nested.
      *
-     * @param free keys that nothing in the whole transaction writes yet: a store refuses to write one twice
+     * @param free the keys that the outermost transaction has not written yet; stores reject duplicate writes to a key
      */
     private Txn txn(int depth, List<Integer> free) {
         List<Comparison> comparisons = new ArrayList<>();
@@ -205,7 +208,7 @@ final class Requests {
         return draw == 6 && depth < 2 ? txn(depth + 1, free) : get(key, depth);
     }
 
-    /** Of this key, and now and then of a few more. */
+    /** Returns a comparison on the key, or occasionally on a small range that starts at it. */
     private Comparison comparison(int key) {
         Comparison one = likely(key);
         return options.extras().contains(Extra.RANGE_COMPARISONS) && random.nextInt(8) == 0
@@ -218,7 +221,7 @@ final class Requests {
                 : one;
     }
 
-    /** A comparison that mostly holds, by what is known of the key. */
+    /** Returns a comparison that usually succeeds, based on the key's last known entry. */
     private Comparison likely(int key) {
         Entry newest = known.newest[key];
         Entry entry = newest == null || newest.deleted() ? null : newest;

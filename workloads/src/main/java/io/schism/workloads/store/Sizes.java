@@ -6,15 +6,15 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * How much there is at once in a run. Limits in systems are often 10, 16, 100 or 128, so each run draws other sizes from its seed. Half of them are small,
- * because small ones cost less and find most bugs.
+ * The scale parameters of one run. Systems often have internal limits at 10, 16, 100 or 128, so each run derives
+ * different sizes from its seed. Half of them are small, because small sizes are cheaper and find most bugs.
  *
- * @param leases leases that are kept alive all the time, on all nodes together
- * @param leaseSeconds how long a third of them lives without a renewal; the others are shorter or longer
- * @param keys keys that a read of everything returns at most
- * @param steps the longest transaction
- * @param watches further watches on each node, where the store can watch single keys
- * @param burst transactions that are sent at once every few seconds, beside those of the clients, as far as there are spare threads
+ * @param leases the number of leases that are kept alive throughout the run, across all nodes
+ * @param leaseSeconds the TTL of a third of these leases, in seconds; the others are shorter or longer
+ * @param keys the maximum number of keys that a full range read returns
+ * @param steps the maximum number of operations in a transaction
+ * @param watches the number of additional watches per node, if the store can watch single keys
+ * @param burst the number of extra transactions sent at once every few seconds, limited by the spare threads
  */
 record Sizes(int leases, int leaseSeconds, int keys, int steps, int watches, int burst) {
     static Sizes of(long seed) {
@@ -28,12 +28,12 @@ record Sizes(int leases, int leaseSeconds, int keys, int steps, int watches, int
                 upTo(300, random));
     }
 
-    /** From 1 on; every doubling has the same chance. */
+    /** Returns a log-uniform random number from 1 to {@code most}. */
     static int upTo(int most, RandomGenerator random) {
         return (int) Math.round(Math.pow(most, random.nextDouble()));
     }
 
-    /** For the record of the run. */
+    /** Returns the sizes as they are stored in {@code run.json}. */
     Map<String, Object> json() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("leases", leases);

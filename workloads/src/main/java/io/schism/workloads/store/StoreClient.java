@@ -16,18 +16,18 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests as they are, and keeps a feed of changes open from one operation to the next. */
+/** Sends each request unchanged, and keeps a watch stream open between operations. */
 final class StoreClient implements Client {
-    /** How long to wait for the first change of an operation. */
+    /** How long a watch operation waits for its first event. */
     private static final Duration PATIENCE = Duration.ofMillis(300);
-    /** How long to collect what follows the first: short, for the time of an operation is the time at which its changes were seen. */
+    /** How long a watch operation collects events. Kept short, because the checker dates events by their operation. */
     private static final long COLLECTING_NANOS = 20_000_000;
 
     private static final int MOST_CHANGES = 5_000;
 
     private final PositionedStore store;
     private volatile @Nullable Feed feed;
-    /** The request that reads on from that feed. */
+    /** The request that continues the open stream. */
     private @Nullable Changes next;
 
     StoreClient(PositionedStore store) {

@@ -33,30 +33,37 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Every node has a client that follows its changes, one that has some of them told again, and one that only reads, so that the node is still asked while
- * its writers wait. Where the store has leases, some clients of each node keep leases alive, one changes them, and one waits for locks. Where it can,
- * two more watch a few keys. All others write, and read what was written on another node.
+ * Generates the main phase of the {@code store} workload, giving each client a {@link Role}.
  *
- * <p>Many wrong answers come late, when a fault is over. So a client that has waited for a second does not give its request up. It leaves it to its thread,
- * and goes on with a spare one. Three threads in four are spare ones. They also send a burst of transactions every few seconds.
+ * <p>Every node has one client that watches all events, one that rewatches past events, and one that only reads, so
+ * that the node still receives requests while its writers are blocked. If the store supports leases, some clients of
+ * each node keep leases alive, one grants and revokes them, and one contends for locks. If it supports filtered
+ * watches, two more clients watch a few keys. All other clients write, and read what was written on another node.
+ *
+ * <p>Many incorrect responses arrive late, after a fault is healed. A client that has waited for one second therefore
+ * leaves its request in flight and continues on a spare thread. Three threads in four are spares. They also send a
+ * burst of transactions every few seconds.
  */
 final class StoreGenerator implements Generator {
     private static final long PAUSE = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Duration SHORTEST_LEASE = Duration.ofSeconds(2);
     private static final long LEASE_LIFE = TimeUnit.SECONDS.toNanos(5);
-    /** When a lease was granted that is to be revoked now. */
+    /** A sentinel grant time, old enough that the lease is revoked next. */
     private static final long TO_REVOKE = -2 * LEASE_LIFE;
 
-    /** After this time without an answer a client goes on with a spare thread. */
+    /** How long a client waits for a response before it moves to a spare thread. */
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(1);
 
-    /** For so long there are compactions, and then for so long none: a watch that was away then has much to catch up with. */
+    /**
+     * The length of the alternating periods with and without compaction. Without it, a disconnected watch builds up a
+     * backlog.
+     */
     private static final long COMPACTING = TimeUnit.SECONDS.toNanos(8);
 
-    /** Longer than a request is waited for, so bursts do not add up. */
+    /** Longer than the request timeout, so that bursts do not overlap. */
     private static final long BETWEEN_BURSTS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A node has so many clients before it has spare threads. */
+    /** The number of clients that a node needs before any of its threads become spares. */
     private static final int FEWEST_CLIENTS = 8;
 
     private static final String LOCK = "lock";
@@ -80,8 +87,8 @@ final class StoreGenerator implements Generator {
 
     private static int clients(int threads, int nodes) {
         if (threads < 2) {
-            throw new IllegalArgumentException("concurrency (" + threads
-                    + ") must be at least 2: one process follows the changes that the others make");
+            throw new IllegalArgumentException(
+                    "concurrency (" + threads + ") must be at least 2: one process watches while the others write");
         }
         return Math.min(threads, nodes * Math.max(FEWEST_CLIENTS, threads / nodes / 4));
     }
@@ -138,7 +145,10 @@ final class StoreGenerator implements Generator {
         return new Pending(this);
     }
 
-    /** Sends transactions through spare threads, and waits for none. Half of these threads stay free for clients that lose patience. */
+    /**
+     * Sends transactions on spare threads without waiting for responses. Half of the spares stay free for blocked
+     * clients.
+     */
     private Next burst(Context context) {
         KnownState after = known.copy();
         if (known.burstLeft == 0) {
@@ -160,11 +170,11 @@ final class StoreGenerator implements Generator {
         ClientState state = known.clients[client];
         long sent = state.sent();
         return switch (role(client)) {
-            // A node is asked again only when the store has moved on. So a cluster that is too busy gets no more to do.
+            // Read again only after the revision has advanced, to avoid adding load to an overloaded cluster.
             case ASKS -> sent + PAUSE <= time && known.askedFor[client % nodes] < known.position;
             case CHANGES_LEASES, WATCHES, LOOKS_AHEAD -> sent + PAUSE <= time;
             case KEEPS_LEASES -> sent + Math.min(PAUSE, SHORTEST_LEASE.toNanos() / 3 / herd()) <= time;
-            // Nobody releases a lock after the end. To wait for it then would look like an outage.
+            // Locks are not released after the time limit, so waiting for one then would look like an outage.
             case LOCKS ->
                 time + PATIENCE < options.timeLimit().toNanos() || state.held() != null || state.granted() == TO_REVOKE;
             case LOOKS_BACK -> sent + 3 * PAUSE <= time;
@@ -172,7 +182,9 @@ final class StoreGenerator implements Generator {
         };
     }
 
-    /** Watches stay with their threads, which keep them open. */
+    /**
+     * Returns whether the client should move to a spare thread. Watches never move, because the thread owns the stream.
+     */
     private boolean impatient(int client, long time) {
         ClientState state = known.clients[client];
         return state.asked() != null
@@ -180,7 +192,7 @@ final class StoreGenerator implements Generator {
                 && (role(client) == Role.ASKS ? due(client, time) : state.sent() + PATIENCE <= time);
     }
 
-    /** A free thread of this node that no client has, or -1. */
+    /** Returns a free thread of the node that no client uses, or -1. */
     private int spareThread(Context context, int node) {
         for (int thread = node; thread < context.threads(); thread += nodes) {
             if (context.isFree(thread) && known.clientOn(thread) < 0) {
@@ -217,7 +229,9 @@ final class StoreGenerator implements Generator {
         return new Get(KnownState.key(0));
     }
 
-    /** Reads on, or now and then begins to watch other keys, from a position that this node has reached. */
+    /**
+     * Continues the client's watch, or occasionally starts one on other keys from a revision that the node has reached.
+     */
     private Changes watch(KnownState after, int client, RandomGenerator random) {
         Changes next = after.clients[client].watch();
         return next != null && random.nextInt(20) > 0
@@ -227,7 +241,7 @@ final class StoreGenerator implements Generator {
                         new Requests(after, random, options, sizes).watched());
     }
 
-    /** How many leases each of the clients keeps alive that do so. One alone would be too slow for hundreds. */
+    /** Returns the number of leases per keep-alive client. A single client could not keep hundreds alive. */
     private int herd() {
         return Math.max(1, sizes.leases() / nodes / (known.clients.length >= 14 * nodes ? 4 : 1));
     }
@@ -239,8 +253,7 @@ final class StoreGenerator implements Generator {
             return new Put("held" + node + "." + herd.fresh(), "v" + after.values++, herd.fresh(), false);
         }
         int kept = herd.leases().length;
-        // The short ones run out by the clock of a leader that is away. The long ones cannot run out while a leader is
-        // elected.
+        // Short TTLs expire on the clock of an isolated leader. Long TTLs outlast an election.
         long[] seconds = {sizes.leaseSeconds(), sizes.leaseSeconds() + 4, SHORTEST_LEASE.toSeconds()};
         return kept < herd()
                 ? new Grant(seconds[(client / nodes + kept) % seconds.length])
@@ -248,9 +261,9 @@ final class StoreGenerator implements Generator {
     }
 
     /**
-     * What became of a request for leases that are kept.
+     * Returns the lease pool after a request completes.
      *
-     * @param granted the lease of the answer, or 0
+     * @param granted the lease ID in the response, or 0
      */
     private static Herd kept(Herd herd, StoreRequest asked, Operation.Type end, long granted) {
         if (asked instanceof Grant) {
@@ -262,7 +275,7 @@ final class StoreGenerator implements Generator {
         return end == Operation.Type.FAIL ? herd.lost() : herd.renewed();
     }
 
-    /** Has changes told again that were told before: recent ones, or all since the last compaction. Compacts now and then. */
+    /** Rewatches past events, either recent ones or all since the last compaction. Occasionally compacts instead. */
     private StoreRequest lookBack(KnownState after, long time, RandomGenerator random) {
         if (options.extras().contains(Extra.COMPACTION) && time / COMPACTING % 2 == 0 && random.nextInt(6) == 0) {
             return new Requests(after, random, options, sizes).compact();
@@ -272,7 +285,7 @@ final class StoreGenerator implements Generator {
                 all ? after.compacted : Math.max(1 + after.compacted, after.told() - random.nextInt(300)), true);
     }
 
-    /** Changes from a position that will come, and when it has come, from another one. */
+    /** Watches from a future revision, and picks a new one once the store has reached it. */
     private static Changes lookAhead(KnownState after, int node, RandomGenerator random) {
         if (after.ahead[node] <= after.position) {
             after.ahead[node] = after.position + 1 + random.nextInt(2_000);
@@ -283,7 +296,7 @@ final class StoreGenerator implements Generator {
     private StoreRequest use(KnownState after, int node, RandomGenerator random) {
         Requests requests = new Requests(after, random, options, sizes);
         int unread = after.unread[node];
-        // Some write anyway. Otherwise the fastest node would do all writes, and the others all reads.
+        // Sometimes write despite pending reads. Otherwise the fastest node would do all the writes.
         if (unread == 0 || random.nextInt(5) == 0) {
             return requests.write();
         }
@@ -292,7 +305,7 @@ final class StoreGenerator implements Generator {
         return requests.read(key);
     }
 
-    /** Keeps one lease alive, lets the next run out, revokes the third, with keys under each. */
+    /** Keeps a lease alive, lets it expire, or revokes it early, depending on its ID. Each lease has keys attached. */
     private static StoreRequest changeLease(KnownState after, int client, long time, RandomGenerator random) {
         ClientState state = after.clients[client];
         long age = time - state.granted();
@@ -301,7 +314,7 @@ final class StoreGenerator implements Generator {
             return AbandonedLeases.mark(state.lease(), "v" + after.values++);
         }
         if (state.lease() == 0 || (style == 1 && age > LEASE_LIFE / 5)) {
-            return new Grant(random.nextBoolean() ? 2 : 8); // the one before runs out
+            return new Grant(random.nextBoolean() ? 2 : 8); // leave the previous lease to expire
         }
         if (style != 1 && age > (style == 0 ? LEASE_LIFE : LEASE_LIFE / 10)) {
             return new Revoke(state.lease());
@@ -309,7 +322,7 @@ final class StoreGenerator implements Generator {
         return useLease(after, state.lease(), random);
     }
 
-    /** All leases share their keys, so keys move from one to another. */
+    /** Sends a keep-alive or attaches keys. All leases use the same keys, so keys move between leases. */
     private static StoreRequest useLease(KnownState after, long lease, RandomGenerator random) {
         if (random.nextInt(3) > 0) {
             return new Renew(lease);
@@ -347,7 +360,7 @@ final class StoreGenerator implements Generator {
         int client = known.clientOn(context.threadOf(event.process()));
         StoreRequest asked = client < 0 ? null : known.clients[client].asked();
         if (asked == null) {
-            return this; // a late answer is for the checker alone
+            return this; // only the checker uses late responses
         }
         KnownState after = known.copy();
         if (event.type() == Operation.Type.OK) {
@@ -355,7 +368,7 @@ final class StoreGenerator implements Generator {
         } else {
             unanswered(after, client, asked, event.type(), Outcome.failedWith(StoreException.Kind.NOT_FOUND, event));
             if (role(client) == Role.FOLLOWS && Outcome.failedWith(StoreException.Kind.COMPACTED, event)) {
-                // Another node has told what this one has forgotten.
+                // Skip the compacted events, which another node has already delivered.
                 after.from[client % nodes] = after.told() + 1;
             }
         }
@@ -385,8 +398,9 @@ final class StoreGenerator implements Generator {
     }
 
     /**
-     * What became of a lock or of its place in the queue is not known, and nobody else would get it until its lease runs out. So the lease is
-     * revoked, and that is tried again until the lease is gone.
+     * Handles a request that did not succeed. After a lock request, the client may still hold the lock or be queued for
+     * it, which would block the others until its lease expires. The lease is therefore revoked, with retries until it
+     * is gone.
      */
     private void unanswered(KnownState after, int client, StoreRequest asked, Operation.Type end, boolean notFound) {
         boolean gone = notFound || (asked instanceof Renew && end == Operation.Type.FAIL);
@@ -404,7 +418,10 @@ final class StoreGenerator implements Generator {
         wasWritten(after, client % nodes, asked);
     }
 
-    /** Has the keys that a request wrote read on the other nodes, whether or not it was answered; on the same one where nobody uses another. */
+    /**
+     * Schedules reads of the request's keys on the other nodes, whatever its outcome. Uses the same node if no other
+     * has a reader.
+     */
     private void wasWritten(KnownState after, int node, StoreRequest request) {
         int written = written(request);
         for (int other = 0; other < nodes; other++) {
@@ -414,7 +431,7 @@ final class StoreGenerator implements Generator {
         }
     }
 
-    /** Whether all clients that read keys talk to the same node. */
+    /** Returns whether all clients that read keys are connected to the same node. */
     private boolean alone() {
         return nodes == 1 || known.clients.length == 2;
     }

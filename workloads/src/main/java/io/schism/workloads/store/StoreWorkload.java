@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Sends every shape of request that users of a store send, and judges the store as a whole. */
+/** Sends every kind of request that applications send, and checks the store as a whole. */
 public final class StoreWorkload implements SessionWorkload {
     @Override
     public String name() {
@@ -25,18 +25,20 @@ public final class StoreWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "send all kinds of requests, as fast as possible",
-                "every answer matches the state of the store at the revision of the answer",
-                "Puts, deletions, reads of keys and ranges, also at old revisions, nested transactions; if the system has them, leases, locks and elections."
-                        + " With etcd also comparisons of ranges, watches of single keys, compactions, watches from future revisions and progress requests, unless these show a"
-                        + " [known bug](../store.md) of the tested version. A few keys get most requests, and what was written on one node is read on the others."
-                        + " With --env local, one node after the other hears the others 30 to 250 ms later, so that old answers show. Watches on every node record all changes."
-                        + " A client that has waited for a second goes on with a spare process, so late answers are judged too; three processes in four are spare ones."
-                        + " The checker replays them and compares every answer with the state at its revision",
-                "most bugs of a store, often within seconds: stale and wrong reads, lost, duplicated and partial writes, wrong comparisons, missing events, leases"
-                        + " that end early or never, locks with two owners",
-                "leases that last a few seconds too long, and how old a serializable read is",
-                "users and roles, values of more than 30 kB");
+                "send every kind of request, as fast as possible",
+                "every response matches the state of the store at the response's revision",
+                "Clients send puts, deletes, key and range reads (also at past revisions) and nested transactions, and use"
+                        + " leases, locks and elections if the system supports them. With etcd they also use range comparisons,"
+                        + " single-key watches, compactions, watches from future revisions and progress requests, except where these"
+                        + " trigger a [known bug](../store.md) in the version under test. A few hot keys receive most requests, and a"
+                        + " key written on one node is read on the others. With `--env local`, each node in turn receives peer"
+                        + " traffic 30 to 250 ms late, to expose stale reads. A client that has waited for 1 s continues on a spare"
+                        + " process, so late responses are checked too; three processes in four are spares. Watches on every node"
+                        + " record all events. The checker replays them and compares every response with the state at its revision",
+                "most store bugs, often within seconds: stale or incorrect reads; lost, duplicated or partial writes; incorrect"
+                        + " comparisons; missing events; leases that expire early or never; and locks with two holders",
+                "leases that expire a few seconds late, and the staleness of serializable reads",
+                "user and role requests, values larger than 30 kB");
     }
 
     @Override
@@ -49,7 +51,7 @@ public final class StoreWorkload implements SessionWorkload {
         return new StoreClient(session.need(PositionedStore.class));
     }
 
-    /** The more requests meet, the sooner a bug shows. */
+    /** Runs without a rate limit, because more contention exposes bugs sooner. */
     @Override
     public double usualRate() {
         return 0;
@@ -60,7 +62,7 @@ public final class StoreWorkload implements SessionWorkload {
         return 32;
     }
 
-    /** Longer than an aimed fault, so that answers are seen which come only when it is over. */
+    /** Outlasts a targeted fault, so that responses which arrive only after healing are recorded. */
     @Override
     public Duration usualCallTimeout() {
         return Duration.ofSeconds(4);
@@ -86,7 +88,7 @@ public final class StoreWorkload implements SessionWorkload {
         return Sizes.of(options.seed()).json();
     }
 
-    /** Waits for leases that must end. One more write, then every node tells all changes up to it, from the beginning on, and all keys as they were there. */
+    /** Waits for abandoned leases to expire, then collects the full event log and the final state from every node. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.phases(AbandonedLeases.awaited(main), new Conclusion(options.nodes(), main));

@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Appends where the store cannot: reads all keys in one transaction, and puts the longer lists in a second one, which is guarded by what the
- * first has read. Every key is guarded, so what was read still holds at the moment of the second.
+ * Emulates appends on a store that lacks them. One transaction reads all keys, and a second writes the extended lists.
+ * The second is guarded on every key that was read, so the reads are still current when it commits.
  */
 record GuardedAppendClient(Transactions transactions) implements Client {
     @Override
@@ -43,7 +43,7 @@ record GuardedAppendClient(Transactions transactions) implements Client {
         if (changed.isEmpty() || write(read, changed)) {
             return Outcome.ok(MicroOperation.written(done));
         }
-        return Outcome.fail("another transaction came in between");
+        return Outcome.fail("concurrent update");
     }
 
     private Map<String, Optional<Versioned>> read(List<MicroOperation> operations) {

@@ -9,10 +9,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read or write of a transaction, {@code [f, key, value]} in the history.
+ * One read or write in a transaction, recorded in the history as {@code [f, key, value]}.
  *
  * @param f {@code r}, {@code append} or {@code w}
- * @param value what is written, or what was read
+ * @param value the value written or read
  */
 record MicroOperation(String f, Object key, @Nullable Object value) {
     static final String READ = "r";
@@ -29,7 +29,7 @@ record MicroOperation(String f, Object key, @Nullable Object value) {
                 .toList();
     }
 
-    /** All keys of a transaction; none of an operation that is no transaction. */
+    /** Returns the keys of a transaction, or an empty set if the operation is not a transaction. */
     static Set<Object> keys(Operation operation) {
         Set<Object> keys = new LinkedHashSet<>();
         for (Object step : operation.value() instanceof List<?> steps ? steps : List.of()) {
@@ -40,7 +40,7 @@ record MicroOperation(String f, Object key, @Nullable Object value) {
         return keys;
     }
 
-    /** Whether this is a transaction that writes nothing. */
+    /** Returns whether the operation is a read-only transaction. */
     static boolean onlyReads(Operation operation) {
         return operation.value() instanceof List<?> steps
                 && steps.stream()
@@ -52,22 +52,22 @@ record MicroOperation(String f, Object key, @Nullable Object value) {
         return f.equals(READ);
     }
 
-    /** Where the store keeps the key. */
+    /** Returns the name of the key in the store. */
     String storeKey() {
         return "t" + key;
     }
 
-    /** The same with what it read. */
+    /** Returns a copy with the value that was read. */
     MicroOperation read(@Nullable Object found) {
         return new MicroOperation(f, key, found);
     }
 
-    /** As it stands in the history. */
+    /** Returns the form that is recorded in the history. */
     List<@Nullable Object> written() {
         return Arrays.asList(f, key, value);
     }
 
-    /** As they stand in the history. */
+    /** Converts micro-operations to the form that is recorded in the history. */
     static List<?> written(List<MicroOperation> operations) {
         return operations.stream().map(MicroOperation::written).toList();
     }

@@ -18,9 +18,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does a whole transaction in one call, without guards.
+ * Runs each transaction as a single unguarded request.
  *
- * @param reading from what the store returned to the value in the history
+ * @param reading converts a read result to the value recorded in the history
  */
 record TransactionClient(Transactions transactions, Function<Optional<Versioned>, @Nullable Object> reading)
         implements Client {

@@ -23,12 +23,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** Transactions over several keys, which together must be strictly serializable. */
+/** Runs multi-key transactions and checks that they are strictly serializable. */
 public final class TransactionWorkload implements SessionWorkload {
 
     private static final FinalReads FINAL_READS = new FinalReads(MicroOperation::keys, MicroOperation::onlyReads);
-    private static final String FINALLY = "At the end every key that was ever used is read from every node";
-    private static final String UNSENT = "deletions, old revisions, leases, watches";
+    private static final String FINALLY = "The final phase reads every key from every node";
+    private static final String UNSENT = "deletes, historical reads, leases, watches";
 
     private final boolean appends;
 
@@ -36,12 +36,12 @@ public final class TransactionWorkload implements SessionWorkload {
         this.appends = appends;
     }
 
-    /** Transactions append to lists and read them. */
+    /** Returns the {@code append} workload, whose transactions append to and read lists. */
     public static TransactionWorkload append() {
         return new TransactionWorkload(true);
     }
 
-    /** Transactions write registers and read them. */
+    /** Returns the {@code wr} workload, whose transactions write and read registers. */
     public static TransactionWorkload wr() {
         return new TransactionWorkload(false);
     }
@@ -55,19 +55,20 @@ public final class TransactionWorkload implements SessionWorkload {
     public Description description() {
         return appends
                 ? new Description(
-                        "append to lists and read them, several in one transaction",
+                        "append to and read several lists in one transaction",
                         "strict serializability",
-                        "A read shows all appends before it, so the checker knows the order of writes. " + FINALLY,
+                        "A read returns all earlier appends, from which the checker infers the order of writes. "
+                                + FINALLY,
                         "nearly every isolation anomaly: lost appends and updates, dirty and aborted reads, write"
-                                + " skew, stale reads and cycles of any kind, each with the transactions that prove it",
-                        "phantoms: a transaction names every key that it reads",
+                                + " skew, stale reads and cycles of any kind, each reported with the transactions involved",
+                        "phantoms, because there are no predicate reads",
                         UNSENT)
                 : new Description(
-                        "write registers and read them, several in one transaction",
+                        "write and read several registers in one transaction",
                         "strict serializability",
                         "Writes are blind: plain puts without a read. " + FINALLY,
                         "lost writes, dirty, aborted and stale reads, and cycles among transactions",
-                        "the order of two writes without a read between them; `append` finds more",
+                        "anomalies that depend on the order of two writes with no read between them; `append` finds more",
                         UNSENT);
     }
 
@@ -88,8 +89,9 @@ public final class TransactionWorkload implements SessionWorkload {
     }
 
     /**
-     * Transactions of one to four reads and writes, half and half, over a few keys at a time. The first key gets half of them, the next a quarter
-     * and so on, so that some keys are contended and others not. A key that was written often enough gives way to a new one.
+     * Generates transactions with an even mix of reads and writes over a small set of active keys. Keys are chosen
+     * exponentially (the first gets half of the operations, the next a quarter, and so on), so that only some are
+     * contended. A key is replaced once it reaches its write limit.
      */
     @Override
     public Generator generator(WorkloadOptions options) {
@@ -109,7 +111,7 @@ public final class TransactionWorkload implements SessionWorkload {
         for (int left = 1 + random.nextInt(shape.longest()); left > 0; left--) {
             int at = Math.min(keys.size() - 1, Long.numberOfTrailingZeros(random.nextLong()));
             Key key = keys.get(at);
-            // etcd refuses transactions that put a key twice.
+            // etcd rejects transactions that put the same key twice.
             boolean reads = random.nextBoolean() || (!appends && written.contains(key.number()));
             if (reads) {
                 operations.add(new MicroOperation(MicroOperation.READ, key.number(), null).written());
@@ -124,13 +126,13 @@ public final class TransactionWorkload implements SessionWorkload {
         return Task.of("txn", List.copyOf(operations)).then(new Keys(List.copyOf(keys), next));
     }
 
-    /** The keys in use, and the number of the next new one. */
+    /** The active keys, and the number of the next new key. */
     private record Keys(List<Key> inUse, long next) {}
 
-    /** A key and how often it was written; values are numbered from 1, so none is written twice. */
+    /** A key and its write count. The count is also the last value written, so values are unique per key. */
     private record Key(long number, long writes) {}
 
-    /** As many keys in a transaction as in the longest of the main part. */
+    /** Reads all keys, in transactions as long as the longest in the main phase. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return FINAL_READS.generator(
@@ -149,7 +151,10 @@ public final class TransactionWorkload implements SessionWorkload {
         return appends ? CheckerOptions.Name.OF_LISTS : CheckerOptions.Name.OF_REGISTERS;
     }
 
-    /** Under strict serializability each key is linearizable and a write follows what its transaction read; weaker models promise neither. */
+    /**
+     * Assumes linearizable keys and writes-follow-reads only under strict serializability, because weaker models
+     * guarantee neither.
+     */
     @Override
     public List<Checker> checkers(CheckerOptions options) {
         IsolationOptions.Builder isolation = options.isolation();

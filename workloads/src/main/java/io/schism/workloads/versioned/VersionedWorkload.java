@@ -29,7 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of {@link RegisterWorkload}, on registers that also tell how often they were written. */
+/** Runs the operations of {@link RegisterWorkload} on registers that also return their version (write count). */
 public final class VersionedWorkload implements DerivedWorkload {
     private static final String READ = "read";
     private static final String WRITE = "write";
@@ -48,12 +48,12 @@ public final class VersionedWorkload implements DerivedWorkload {
     @Override
     public Description description() {
         return new Description(
-                "do the same as for `register`, but every answer has the version of the key",
+                "behave as in `register`, but every response includes the key's version",
                 "value and version together are linearizable",
-                "The version counts the writes of a key",
-                "the same as `register`, and lost, duplicated or reordered writes that the values alone do not show",
-                "errors that involve several keys",
-                "deletions, reads of several keys, old revisions, leases, watches");
+                "The version is the number of writes to the key",
+                "the same as `register`, and lost, duplicated or reordered writes that the values alone do not reveal",
+                "anomalies that involve several keys",
+                "deletes, multi-key reads, historical reads, leases, watches");
     }
 
     @Override
@@ -99,7 +99,7 @@ public final class VersionedWorkload implements DerivedWorkload {
                     List<?> values = (List<?>) Objects.requireNonNull(argument(invocation), "values of a cas");
                     Decided result = store.run(
                             put(key, values.get(1)).onlyIf(Comparison.valueIs(key, String.valueOf(values.get(0)))));
-                    yield result.succeeded() ? ok(version(result), values) : Outcome.fail("the value was another");
+                    yield result.succeeded() ? ok(version(result), values) : Outcome.fail("value did not match");
                 }
                 default -> throw Client.unknown(invocation);
             };
@@ -113,7 +113,7 @@ public final class VersionedWorkload implements DerivedWorkload {
             return Txn.of(new Put(key, String.valueOf(value), 0, true));
         }
 
-        /** One more than what the key had before. */
+        /** Returns the version that the put created, which is the version of prev_kv plus one. */
         private static long version(Decided put) {
             Entry before = ((Written) put.answers().get(0)).previous();
             return before == null ? 1 : before.version() + 1;

@@ -1,5 +1,6 @@
 package io.schism.workloads.watch;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -12,8 +13,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At the end, when everything is healed and nobody writes, every watcher has seen everything. Nothing proves that one which has not would miss
- * anything, so the verdict is unknown then.
+ * Checks that every watcher catches up in the final phase, with all faults healed and no writes. A watcher that does
+ * not may only be slow, so the verdict is then unknown.
  */
 final class CatchingUp implements Checker {
     private static final String NAME = "watchers-converge";
@@ -23,14 +24,14 @@ final class CatchingUp implements Checker {
         return NAME;
     }
 
-    /** Whether this watch came as far as the store was when it began. */
+    /** Returns whether the watch reached the revision that the store had at its invocation. */
     static boolean there(Operation completed) {
         return completed.type() == Operation.Type.OK
                 && completed.value() instanceof Map<?, ?> value
                 && !value.containsKey(WatchWorkload.BEHIND);
     }
 
-    /** Whether this is a watch that says whether it had to catch up. */
+    /** Returns whether the operation is a watch that records whether it had to catch up. */
     static boolean recorded(Operation operation) {
         return operation.f().equals(WatchWorkload.WATCH)
                 && operation.value() instanceof Map<?, ?> value
@@ -55,16 +56,19 @@ final class CatchingUp implements Checker {
         Map<String, @Nullable Object> details =
                 Map.of("watchers", (long) asked.size(), "caughtUp", (long) caughtUp.size());
         if (asked.isEmpty()) {
-            return CheckResult.of(NAME, Verdict.UNKNOWN, "no watcher was asked to catch up at the end", details);
+            return CheckResult.of(NAME, Verdict.UNKNOWN, "no watcher tried to catch up in the final phase", details);
         }
         asked.removeAll(caughtUp);
         return asked.isEmpty()
                 ? CheckResult.of(
-                        NAME, Verdict.VALID, "all " + caughtUp.size() + " watchers caught up at the end", details)
+                        NAME,
+                        Verdict.VALID,
+                        Amounts.count(caughtUp.size(), "watcher") + " caught up in the final phase",
+                        details)
                 : CheckResult.of(
                         NAME,
                         Verdict.UNKNOWN,
-                        "the watchers of processes " + asked + " did not catch up with the end in time",
+                        "not every watcher caught up in time (lagging processes: " + asked + ")",
                         details);
     }
 }

@@ -27,14 +27,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Writers change a few keys, and watchers follow them, resuming where they were. */
+/** Writes a few keys while watchers follow them, resuming after every disconnect. */
 public final class WatchWorkload implements SessionWorkload {
     private static final String PUT = "put";
     private static final String DELETE = "delete";
     static final String WATCH = "watch";
-    /** In a watch: whether it must come as far as the store was when it began. */
+    /** Field of a watch: whether it must reach the revision that the store had at its invocation. */
     static final String LAST = "last";
-    /** In the answer to such a watch: it did not come that far. */
+    /** Field of the completion of such a watch: present if it did not reach that revision. */
     static final String BEHIND = "behind";
 
     static final String PREFIX = "watched";
@@ -49,11 +49,11 @@ public final class WatchWorkload implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "write, delete and watch keys; watches resume after every interruption",
-                "the nine guarantees of etcd's watches; at the end every watch has received all events",
-                "The guarantees: no event is missing, duplicated, out of order, split or from another key, and each event has the correct previous"
-                        + " value. A watch resumes at the revision after the last one that it received",
-                "events that are lost or sent twice after a node was cut off",
+                "write, delete and watch keys, resuming each watch after a disconnect",
+                "etcd's nine watch guarantees hold, and every watch eventually delivers all events",
+                "No event may be missing, duplicated, out of order, split from its revision or for an unwatched key, and each"
+                        + " must have the correct `prev_kv`. A watch resumes at the revision after the last one it delivered",
+                "events that are lost or duplicated after a node was partitioned",
                 "stale reads",
                 "reads of any kind, leases");
     }
@@ -69,8 +69,8 @@ public final class WatchWorkload implements SessionWorkload {
     }
 
     /**
-     * Half of the threads watch, so that every node has a watcher; the others write, and one change in five is a delete. With fewer than two threads a node
-     * each does both.
+     * Half of the threads watch, so that every node has a watcher. The others write, and one write in five is a delete.
+     * With fewer than two threads per node, each thread does both.
      */
     @Override
     public Generator generator(WorkloadOptions options) {
@@ -90,7 +90,7 @@ public final class WatchWorkload implements SessionWorkload {
         });
     }
 
-    /** Every thread watches until it has seen everything that was there when it began. */
+    /** Makes every thread watch until it has caught up with the store's current revision. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.eachThread(
@@ -106,7 +106,7 @@ public final class WatchWorkload implements SessionWorkload {
         return List.of(new Watch(), new WhereRecorded(CatchingUp::recorded, new CatchingUp()));
     }
 
-    /** Writes, or follows what is written. */
+    /** Writes keys or watches them. */
     private static final class WatchClient implements Client {
         private final Transactions transactions;
         private final Watcher watcher;
@@ -116,7 +116,7 @@ public final class WatchWorkload implements SessionWorkload {
             this.watcher = new Watcher(this::revision, watches);
         }
 
-        /** By a linearizable read. */
+        /** Returns the store's current revision, using a linearizable read. */
         private long revision() {
             return transactions.run(Txn.of(new Get(PREFIX))).position();
         }

@@ -11,22 +11,22 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** Follows the changes from one operation to the next. Used by one thread, but {@link #close} may come from another. */
+/** Keeps one watch running across operations. Not thread-safe, except for {@link #close}. */
 final class Watcher {
     private final LongSupplier revision;
     private final ResumingWatch following;
 
     /**
-     * Not begun.
+     * Creates a watcher that starts on its first operation.
      *
-     * @param revision asks for the store's revision, after which nothing acknowledged lies
+     * @param revision fetches the store's current revision, which covers every acknowledged write
      */
     Watcher(LongSupplier revision, Watches watches) {
         this.revision = revision;
         this.following = new ResumingWatch(watches, WatchWorkload.PREFIX, true);
     }
 
-    /** Follows for the time of one operation and returns what came, as the checker wants it. */
+    /** Watches for the duration of one operation and returns the responses in the form that the checker expects. */
     Outcome follow(Map<?, ?> asked) {
         boolean last = Boolean.TRUE.equals(asked.get(WatchWorkload.LAST));
         long target = last || !following.begun() ? revision.getAsLong() : 0;
@@ -44,7 +44,7 @@ final class Watcher {
             }
         } catch (StoreException e) {
             if (e.kind() == Kind.COMPACTED) {
-                // What lies between is gone for good; the next one begins where the store is then.
+                // The missed events were compacted. The next operation restarts at the current revision.
                 following.forget();
             }
             if (responses.isEmpty()) {
@@ -52,7 +52,7 @@ final class Watcher {
             }
         }
         if (behind && responses.isEmpty()) {
-            return Outcome.fail("was told of nothing after revision " + (following.next() - 1) + " of " + target);
+            return Outcome.fail("watch reached only revision " + (following.next() - 1) + " of " + target);
         }
         Map<Object, Object> value = new TreeMap<>();
         asked.forEach((name, what) -> value.put(name, what));

@@ -66,7 +66,7 @@ class PositionedKeyValueTest {
         return Optional.ofNullable(model.get(key));
     }
 
-    /** Keys in a map; knows the requests that it was sent. */
+    /** A map-backed store that records the requests it receives. */
     private static final class MemoryStore implements PositionedStore, Keyspace {
         private final TreeMap<String, Entry> entries = new TreeMap<>();
         private final Set<String> shapes = new HashSet<>();

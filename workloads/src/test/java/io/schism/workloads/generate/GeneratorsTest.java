@@ -29,7 +29,7 @@ class GeneratorsTest {
     private static final Generator B = repeat("b");
     private static final Generator C = repeat("c");
 
-    /** What one thread does, all being ok at once. */
+    /** Returns the expected output on a single thread when every operation succeeds immediately. */
     static List<Case> cases() {
         return List.of(
                 new Case("nothing", Generators.nothing(), ""),
@@ -101,7 +101,7 @@ class GeneratorsTest {
 
     @Test
     void mixGoesOnWithTheOthersWhileOneWaits() {
-        // Given one that needs every thread to be free, on threads of which one never is
+        // Given a generator that needs all threads to be free, while one thread stays busy
         Context context = Context.of(2, 1).invoked(0);
         Generator mixed = Generators.mix(Generators.synchronize(A), B);
         // When
@@ -128,7 +128,7 @@ class GeneratorsTest {
 
     @Test
     void staggerDoesNotMakeUpForAFault() {
-        // Given a plan that no thread could follow for a second
+        // Given a schedule that is one second behind
         Generator rest = ((Generator.Emit) Generators.rate(1_000, A).next(Context.of(1, 1))).rest();
         Context late = Context.of(1, 1).at(1_000_000_000);
         // When
@@ -223,7 +223,7 @@ class GeneratorsTest {
         // Given
         Generator generator =
                 Generators.reserve(1, Generators.untilOk(Generators.limit(2, A)), Generators.limit(20, B));
-        // When only the second thread succeeds often
+        // When every operation crashes
         List<Operation> history = Simulation.crashing(2).run(generator, Integer.MAX_VALUE);
         // Then
         assertThat(counts(history.stream()
@@ -290,7 +290,7 @@ class GeneratorsTest {
         assertThat(seen).isEqualTo(expected);
     }
 
-    /** Whatever is combined with whatever, only free processes are taken; the simulation itself asserts that. */
+    /** Runs random combinations of generators. The simulation asserts that each operation goes to a free process. */
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14, 15, 16, 17, 18})
     void randomCombinationsTakeFreeProcessesOnly(long seed) {
@@ -367,7 +367,7 @@ class GeneratorsTest {
         assertThat(invocations.stream().map(operation -> operation.value() + " on " + operation.process() % 3))
                 .doesNotHaveDuplicates();
         assertThat(invocations.subList(0, 9))
-                .as("each has its turn before one has it again; a node that is through with its own may be one ahead")
+                .as("every task runs once before any repeats, except that a node may finish its share one task early")
                 .extracting(Operation::value)
                 .doesNotHaveDuplicates();
     }
@@ -403,7 +403,7 @@ class GeneratorsTest {
         assertThat(Simulation.perfect(2).invocations(onEveryNode(10, 1_000))).hasSize(20);
     }
 
-    /** Requests 0, 1, … on three nodes, four tries each. */
+    /** Runs tasks 0, 1, … on three nodes, with up to four attempts each. */
     private static Generator onEveryNode(int requests, int most) {
         return Generators.onEveryNode(
                 LongStream.range(0, requests)

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 
-/** Drives a generator without clients, threads or time, and gives the history. What it draws follows from the seed alone. */
+/** Runs a generator with simulated clients, threads and time, and returns the history. Deterministic per seed. */
 public final class Simulation {
-    /** Waiting longer than this for anything, in simulated nanoseconds, is taken for waiting for ever. */
+    /** A generator that is still pending at this simulated time, in nanoseconds, is considered stuck. */
     private static final long PATIENCE = 1_000_000_000_000L;
 
     private final int concurrency;
@@ -23,46 +23,46 @@ public final class Simulation {
         this.reply = reply;
     }
 
-    /** Every operation is ok at once. */
+    /** Completes every operation {@code ok} immediately. */
     public static Simulation quick(int concurrency) {
         return new Simulation(concurrency, 45_100, (operation, count) -> completion(operation, 0, Operation.Type.OK));
     }
 
-    /** Every operation is ok after 10 ns. */
+    /** Completes every operation {@code ok} after 10 ns. */
     public static Simulation perfect(int concurrency) {
         return new Simulation(concurrency, 45_100, (operation, count) -> completion(operation, 10, Operation.Type.OK));
     }
 
-    /** Every operation is of unknown outcome after 10 ns. */
+    /** Completes every operation as {@code info} after 10 ns. */
     public static Simulation crashing(int concurrency) {
         return new Simulation(
                 concurrency, 45_100, (operation, count) -> completion(operation, 10, Operation.Type.INFO));
     }
 
-    /** The operations of each thread fail, crash and succeed in turn, after 10 ns. */
+    /** Completes each thread's operations as {@code fail}, {@code info} and {@code ok} in turn, after 10 ns. */
     public static Simulation imperfect(int concurrency) {
         Operation.Type[] turns = {Operation.Type.FAIL, Operation.Type.INFO, Operation.Type.OK};
         return new Simulation(concurrency, 45_100, (operation, count) -> completion(operation, 10, turns[count % 3]));
     }
 
-    /** The same with another seed. */
+    /** Returns a copy with a different seed. */
     public Simulation withSeed(long newSeed) {
         return new Simulation(concurrency, newSeed, reply);
     }
 
-    /** The invocations in order; at most so many. */
+    /** Returns up to {@code most} invocations in order. */
     public List<Operation> invocations(Generator generator, int most) {
         return run(generator, most).stream()
                 .filter(operation -> operation.type() == Operation.Type.INVOKE)
                 .toList();
     }
 
-    /** All invocations in order. */
+    /** Returns all invocations in order. */
     public List<Operation> invocations(Generator generator) {
         return invocations(generator, Integer.MAX_VALUE);
     }
 
-    /** Everything that happens until the generator is exhausted, or until so many invocations. */
+    /** Returns the history up to the generator's exhaustion or {@code most} invocations. */
     public List<Operation> run(Generator generator, int most) {
         Context context = Context.of(concurrency, seed);
         List<Operation> history = new ArrayList<>();
@@ -103,7 +103,7 @@ public final class Simulation {
             now = pending.rest();
             context = context.at(context.time() + 1_000_000);
             if (context.time() > PATIENCE) {
-                throw new AssertionError("pending for ever: " + now);
+                throw new AssertionError("pending forever: " + now);
             }
         }
         return history;

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** One process of a rehearsal on a thread of its own, which only runs while the director waits for it. */
+/** One process of a {@link Rehearsal}. It has its own thread, which runs only while the scheduler waits for it. */
 final class Actor implements Runnable {
     private final Semaphore mayGo = new Semaphore(0);
     private final Semaphore hasStopped = new Semaphore(0);
@@ -19,22 +19,23 @@ final class Actor implements Runnable {
         this.client = client;
     }
 
-    // ---- Called by the director
-    // ----------------------------------------------------------------------------------------------------
+    // Called by the scheduler.
 
     void begin(Operation operation) {
         outcome = null;
         task = operation;
     }
 
-    /** Lets it go on to its next call of the store, or to the end of its operation; the outcome when that is reached. */
+    /**
+     * Runs the process until its next store call (returning null) or the end of its operation (returning the outcome).
+     */
     @Nullable Outcome advance() {
         mayGo.release();
         hasStopped.acquireUninterruptibly();
         return outcome;
     }
 
-    /** The operation under way, or null. */
+    /** Returns the operation in progress, or null. */
     @Nullable Operation operation() {
         return task;
     }
@@ -48,8 +49,7 @@ final class Actor implements Runnable {
         client = fresh;
     }
 
-    // ---- On its own thread
-    // ---------------------------------------------------------------------------------------------------------
+    // Called on the process's own thread.
 
     @Override
     public void run() {
@@ -61,7 +61,7 @@ final class Actor implements Runnable {
         }
     }
 
-    /** As the engine does it. */
+    /** Invokes the operation and maps exceptions to outcomes, like the real engine. */
     private Outcome perform(Operation operation) {
         try {
             return client.invoke(operation);
@@ -70,7 +70,7 @@ final class Actor implements Runnable {
         }
     }
 
-    /** Lets others have a turn. */
+    /** Yields to the scheduler. */
     void pause() {
         hasStopped.release();
         mayGo.acquireUninterruptibly();

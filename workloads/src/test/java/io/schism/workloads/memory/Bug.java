@@ -1,46 +1,48 @@
 package io.schism.workloads.memory;
 
-/** What can be wrong with a {@link MemoryCluster}. */
+/** The bugs that can be seeded in a {@link MemoryCluster}. */
 public enum Bug {
     NONE,
-    /** Transactions that only read are answered by the first node from a state twenty writes old. */
+    /** The first node serves read-only transactions from a state that is twenty writes old. */
     STALE_READS,
-    /** The first node sees no keys at all, in guards neither, and writes all the same, as one that came back without its disk. */
+    /**
+     * The first node sees no keys, even in guards, but still accepts writes, as if it had restarted with an empty disk.
+     */
     DISK_LOST,
-    /** Guards always hold. */
+    /** Guards always succeed. */
     GUARDS_IGNORED,
-    /** Every tenth transaction that writes is acknowledged and not done. */
+    /** Every tenth write transaction is acknowledged but not applied. */
     WRITES_LOST,
-    /** Every tenth transaction that writes is done twice. */
+    /** Every tenth write transaction is applied twice. */
     WRITES_DOUBLED,
-    /** Of every tenth transaction with several writes only the first is done. */
+    /** Every tenth write transaction applies only its first write. */
     TORN,
-    /** The first node answers writes with the revision before theirs. */
+    /** The first node returns the previous revision for each write. */
     REVISIONS_REUSED,
-    /** Leases end after half of their time. */
+    /** Leases expire after half their TTL. */
     LEASES_END_EARLY,
-    /** Leases never end by themselves. */
+    /** Leases never expire. */
     LEASES_NEVER_END,
-    /** The first node confirms renewals and does not do them. */
+    /** The first node acknowledges keep-alives but does not apply them. */
     RENEWALS_LOST,
-    /** Watches are not told of every tenth change. */
+    /** Watches drop every tenth event. */
     EVENTS_LOST,
-    /** The same, but only watches of a single key. */
+    /** Single-key watches drop every tenth event. */
     EVENTS_OF_ONE_KEY_LOST,
-    /** With every tenth change, watches are told what the key had two positions before. */
+    /** Every tenth event has the prev_kv from two revisions earlier. */
     PREVIOUS_VALUES_OLD,
-    /** Watches are told of every tenth change twice. */
+    /** Watches deliver every tenth event twice. */
     EVENTS_TWICE,
-    /** A watch that is asked for its progress says that it has seen everything, and tells of the changes afterwards. */
+    /** A progress notification reports the current revision before the pending events are delivered. */
     PROGRESS_TOO_EARLY,
-    /** All pages of a list but the first are from the newest revision. */
+    /** Every page of a list after the first is read at the latest revision. */
     PAGES_MIXED,
-    /** All parts of a streamed list but the first are from the newest revision. */
+    /** Every chunk of a streamed list after the first is read at the latest revision. */
     STREAMS_MIXED,
-    /** Guards that want a key to be absent always hold. */
+    /** Guards that require an absent key always succeed. */
     CREATED_TWICE,
-    /** When the main part has ended, the last twenty writes are undone, as by a loss of power when nothing was synced. */
+    /** The last twenty writes are lost after the main phase, as in a power loss without fsync. */
     POWER_LOST,
-    /** When the main part has ended, the keys that none of the last twenty writes touched are gone. */
+    /** Keys that the last twenty writes did not touch are lost after the main phase. */
     OLD_KEYS_LOST
 }

@@ -22,18 +22,18 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Nodes that share one store in memory. Every call first lets others have a turn, then answers at once; some time out, done or not. For one
- * thread at a time, which {@link Rehearsal} sees to.
+ * A cluster whose nodes share one in-memory store. Every call yields to the scheduler and then completes immediately.
+ * Some calls time out, before or after taking effect. Not thread-safe; {@link Rehearsal} runs one thread at a time.
  */
 public final class MemoryCluster implements Stores {
     private static final int NODES = 3;
     private static final double TIMEOUTS = 0.02;
 
     final MemoryStore store;
-    /** The time to live of every lease that was granted. */
+    /** The TTL of every granted lease. */
     final Map<Long, Duration> granted = new HashMap<>();
 
-    /** Of the leader; the first node answers renewals in term 1 all the same when they are lost. */
+    /** The leader's term. With {@link Bug#RENEWALS_LOST}, the first node always responds to keep-alives in term 1. */
     long term = 1;
 
     private final MemoryPositions positions;
@@ -50,30 +50,30 @@ public final class MemoryCluster implements Stores {
         this.leases = leases;
     }
 
-    /** A cluster like etcd: with leases and watches, and without appends. */
+    /** Returns an etcd-like cluster, which supports leases and watches but not appends. */
     public static MemoryCluster with(Bug bug) {
         return new MemoryCluster(bug, false, true);
     }
 
-    /** A cluster like the Raft store: with appends, and without leases and watches. */
+    /** Returns a Ratis-like cluster, which supports appends but not leases or watches. */
     public static MemoryCluster withAppends(Bug bug) {
         return new MemoryCluster(bug, true, false);
     }
 
-    /** A cluster like etcd whose first node led until it was cut off. It does not know that, and renews leases from memory. */
+    /** Returns an etcd-like cluster whose first node is a stale leader that still acknowledges keep-alives. */
     public static MemoryCluster withOldLeader() {
         MemoryCluster cluster = with(Bug.RENEWALS_LOST);
         cluster.term = 2;
         return cluster;
     }
 
-    /** What is done before each call, and where the time comes from. */
+    /** Sets the hook that runs before each call, and the clock. */
     void direct(Runnable letOthersGoFirst, LongSupplier nanos) {
         turn = letOthersGoFirst;
         clock = nanos;
     }
 
-    /** The main part has ended; what goes wrong then goes wrong now. */
+    /** Triggers the bugs that strike at the end of the main phase. */
     void endMainPart() {
         store.end();
     }
@@ -114,17 +114,17 @@ public final class MemoryCluster implements Stores {
         };
     }
 
-    /** Makes one call of a client. */
+    /** Runs one client call, which may time out. */
     <T> T call(Supplier<T> call) {
         turn.run();
         store.expire(now());
         boolean late = chance.nextDouble() < TIMEOUTS;
         if (late && chance.nextBoolean()) {
-            throw new StoreException(StoreException.Kind.TIMEOUT, "lost on the way there", null);
+            throw new StoreException(StoreException.Kind.TIMEOUT, "request lost", null);
         }
         T result = call.get();
         if (late) {
-            throw new StoreException(StoreException.Kind.TIMEOUT, "lost on the way back", null);
+            throw new StoreException(StoreException.Kind.TIMEOUT, "response lost", null);
         }
         return result;
     }

@@ -9,7 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The leases of one session. */
+/** The lease API of one session. */
 final class MemoryLeases implements Leases {
     private final MemoryCluster cluster;
     private final MemoryMember member;

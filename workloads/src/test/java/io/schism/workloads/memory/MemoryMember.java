@@ -9,9 +9,9 @@ import io.schism.workloads.client.Transactions;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One node, which runs transactions and reads ranges. */
+/** One node, which serves transactions and range reads. */
 final class MemoryMember implements Transactions, Ranges, Pages, StreamedRanges {
-    /** So many keys come in the first part of a stream. */
+    /** The number of keys in the first chunk of a stream. */
     private static final int PART = 5;
 
     private final MemoryCluster cluster;

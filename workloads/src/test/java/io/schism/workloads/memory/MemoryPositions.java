@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** A store that answers with positions, with a {@link Bug}; apart from the {@link MemoryStore} of the same cluster. For one thread. */
+/**
+ * An in-memory {@link PositionedStore} with a seeded {@link Bug}, independent of the same cluster's
+ * {@link MemoryStore}. Not thread-safe.
+ */
 final class MemoryPositions implements Keyspace {
     private static final int EVERY = 10;
     private static final int AGE = 20;
@@ -36,7 +39,7 @@ final class MemoryPositions implements Keyspace {
     private final List<Entry> log = new ArrayList<>();
     private TreeMap<String, Entry> entries = new TreeMap<>();
     private List<Entry> changes = new ArrayList<>();
-    /** When each lease ends, in nanoseconds. */
+    /** The expiry time of each lease, in nanoseconds. */
     private final Map<Long, Long> leases = new TreeMap<>();
 
     private long granted;
@@ -50,7 +53,7 @@ final class MemoryPositions implements Keyspace {
         return states.size() - 1L;
     }
 
-    /** Deletes the keys of each lease that has run out, at a position of its own. */
+    /** Deletes the keys of expired leases, using one revision per lease. */
     private void expire(long now) {
         for (long lease : List.copyOf(leases.keySet())) {
             if (leases.getOrDefault(lease, 0L) > now || bug == Bug.LEASES_NEVER_END) {
@@ -107,7 +110,7 @@ final class MemoryPositions implements Keyspace {
             return new Done(position());
         }
         if (request instanceof Compact) {
-            return new Done(position()); // it may remember more than it must
+            return new Done(position()); // a store may retain more history than required
         }
         if (request.readOnly()) {
             boolean stale = bug == Bug.STALE_READS && node == 0 && position() > AGE;
@@ -184,7 +187,7 @@ final class MemoryPositions implements Keyspace {
         return new Told(position(), told, watched.previous() ? previous : List.of());
     }
 
-    /** The store as clients of this node see it. */
+    /** Returns the store as seen by clients of the given node. */
     PositionedStore on(MemoryCluster cluster, int node) {
         return new PositionedStore() {
             @Override
@@ -212,7 +215,7 @@ final class MemoryPositions implements Keyspace {
 
                     @Override
                     public void close() {
-                        // nothing is open between two calls
+                        // No stream stays open between calls.
                     }
                 };
             }

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keys, values, versions, revisions, leases and events as etcd has them, with a {@link Bug}. For one thread. */
+/** An etcd-like store of keys, revisions, leases and events, with a seeded {@link Bug}. Not thread-safe. */
 final class MemoryStore implements Keyspace {
     private static final int EVERY = 10;
     private static final int AGE = 20;
@@ -31,12 +31,12 @@ final class MemoryStore implements Keyspace {
 
     private final Bug bug;
     private final Deque<TreeMap<String, Entry>> past = new ArrayDeque<>();
-    /** The end of each lease that was granted and is not revoked, in nanoseconds. */
+    /** The expiry time of each active lease, in nanoseconds. */
     private final Map<Long, Long> leases = new TreeMap<>();
 
     private final List<Event> events = new ArrayList<>();
     private TreeMap<String, Entry> entries = new TreeMap<>();
-    /** After the first change of the transaction under way. */
+    /** The state after the first write of the current transaction. */
     private @Nullable TreeMap<String, Entry> afterFirst;
 
     private long revision = 1;
@@ -46,8 +46,7 @@ final class MemoryStore implements Keyspace {
         this.bug = bug;
     }
 
-    // ---- Keys
-    // -------------------------------------------------------------------------------------------------------------------
+    // Keys
 
     @Override
     public List<Entry> range(Keys wanted) {
@@ -81,7 +80,7 @@ final class MemoryStore implements Keyspace {
         return Ranges.View.of(new Found(revision, found.size(), false, found));
     }
 
-    /** As it was at a revision, from the events. */
+    /** Returns the keys under the prefix at a past revision, rebuilt from the events. */
     Ranges.View prefixAt(String prefix, long at) {
         TreeMap<String, Ranges.Entry> then = new TreeMap<>();
         for (Event event : events) {
@@ -159,7 +158,7 @@ final class MemoryStore implements Keyspace {
         return new Decided(revision, holds, done.answers());
     }
 
-    /** The main part has ended. */
+    /** Triggers the bugs that strike at the end of the main phase. */
     void end() {
         if (bug == Bug.POWER_LOST) {
             entries = new TreeMap<>(past.getFirst());
@@ -170,10 +169,9 @@ final class MemoryStore implements Keyspace {
         }
     }
 
-    // ---- Leases
-    // -----------------------------------------------------------------------------------------------------------------
+    // Leases
 
-    /** Ends what has run out by now. */
+    /** Revokes the leases that have expired by the given time. */
     void expire(long now) {
         if (bug != Bug.LEASES_NEVER_END) {
             leases.entrySet().stream()
@@ -206,14 +204,13 @@ final class MemoryStore implements Keyspace {
         return leases.containsKey(lease);
     }
 
-    // ---- Watches
-    // ----------------------------------------------------------------------------------------------------------------
+    // Watches
 
     long revision() {
         return revision;
     }
 
-    /** The changes under a prefix from this revision on. */
+    /** Returns the events under the prefix, starting at the given revision. */
     List<Event> events(String prefix, long from) {
         List<Event> told = new ArrayList<>();
         for (int i = 0; i < events.size(); i++) {

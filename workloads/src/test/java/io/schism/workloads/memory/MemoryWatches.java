@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Watches that are told of everything as soon as they ask. */
+/** Watches that deliver all pending events whenever they are polled. */
 final class MemoryWatches implements Watches {
     private final MemoryCluster cluster;
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
-/** Which bugs in the store each workload must convict. Without a bug it must be valid. */
+/** Lists the seeded bugs that each workload must detect. Without a bug, each workload must be valid. */
 public final class RedGates {
     private static final List<Gate> GATES = List.of(
             gate("register", Bug.STALE_READS, Bug.WRITES_LOST),
@@ -47,12 +47,12 @@ public final class RedGates {
         return new Gate(workload, Arrays.asList(bugs));
     }
 
-    /** The names of all workloads that judge the store. */
+    /** Returns the names of all workloads that check the store. */
     public static Stream<String> workloads() {
         return GATES.stream().map(Gate::workload);
     }
 
-    /** Each workload with each of its bugs. */
+    /** Returns every pair of a workload and a bug that it must detect. */
     public static Stream<Arguments> bugs() {
         return GATES.stream().flatMap(gate -> gate.bugs().stream().map(bug -> Arguments.of(gate.workload(), bug)));
     }

@@ -4,6 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
+import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.workloads.Workload;
@@ -23,8 +24,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plays a workload against a store in memory. One process runs at a time; at each call of the store chance decides who goes on, so calls
- * interleave in every way and yet the whole history follows from the seed. A call takes a millisecond of imagined time. Used once.
+ * Runs a workload against an in-memory store under a deterministic scheduler. One process runs at a time, and at each
+ * store call a seeded random choice picks the next, so calls interleave freely while the seed determines the history.
+ * Each call takes 1 ms of simulated time. Single use.
  */
 public final class Rehearsal {
     private static final long CALL_NANOS = 1_000_000;
@@ -47,7 +49,7 @@ public final class Rehearsal {
         this.context = Context.of(options.concurrency(), options.seed());
     }
 
-    /** Six processes, 200 operations a second for twenty imagined seconds. */
+    /** Returns options for six processes at 200 operations per second, for 20 s of simulated time. */
     public static WorkloadOptions options(long seed) {
         return WorkloadOptions.builder()
                 .nodes(3)
@@ -60,13 +62,13 @@ public final class Rehearsal {
                 .build();
     }
 
-    /** What the workload's own checkers say of it with this bug in the store, all together. */
+    /** Runs the workload against the cluster and returns the combined result of its checkers. */
     public static CheckResult verdict(Workload workload, MemoryCluster cluster) {
         WorkloadOptions options = options(11);
         return judge(workload, play(workload, options, cluster));
     }
 
-    /** What the workload's own checkers say of a history, all together. */
+    /** Returns the combined result of the workload's checkers for a history. */
     public static CheckResult judge(Workload workload, History history) {
         List<CheckResult> results = new ArrayList<>();
         for (Checker checker : workload.checkers(CheckerOptions.ofDefaults())) {
@@ -75,7 +77,7 @@ public final class Rehearsal {
         return CheckResult.compose("rehearsal", results);
     }
 
-    /** The whole history, final part included. */
+    /** Runs the workload, including its final phase, and returns the history. */
     public static History play(Workload workload, WorkloadOptions options, MemoryCluster cluster) {
         Rehearsal rehearsal = new Rehearsal(workload, options, cluster);
         rehearsal.begin();
@@ -129,7 +131,8 @@ public final class Rehearsal {
                 now = completion == null ? now : now.update(context, completion);
             }
         }
-        throw new AssertionError("nothing happened for " + PATIENCE / 1_000_000_000 + " imagined seconds: " + now);
+        throw new AssertionError(
+                "no operation was invoked for " + PATIENCE / 1_000_000_000 + " s of simulated time: " + now);
     }
 
     private List<Integer> busy() {
@@ -145,7 +148,7 @@ public final class Rehearsal {
     private Context invoke(Operation planned) {
         int thread = context.threadOf(planned.process());
         actors.get(thread).begin(planned);
-        record(planned, Operation.Type.INVOKE, planned.value(), null);
+        record(planned, Operation.Type.INVOKE, planned.value(), null, null);
         context = context.invoked(thread);
         return context;
     }
@@ -160,7 +163,7 @@ public final class Rehearsal {
         actor.end();
         boolean told = outcome.type() == Operation.Type.OK || outcome.value() != null;
         Object value = told ? outcome.value() : invocation.value();
-        Operation completion = record(invocation, outcome.type(), value, outcome.error());
+        Operation completion = record(invocation, outcome.type(), value, outcome.error(), outcome.errorKind());
         boolean crashed = outcome.type() == Operation.Type.INFO;
         if (crashed) {
             actor.replace(workload.open(cluster, thread % options.nodes()));
@@ -169,7 +172,12 @@ public final class Rehearsal {
         return completion;
     }
 
-    private Operation record(Operation operation, Operation.Type type, @Nullable Object value, @Nullable Object error) {
+    private Operation record(
+            Operation operation,
+            Operation.Type type,
+            @Nullable Object value,
+            @Nullable Object error,
+            @Nullable ErrorKind errorKind) {
         Operation recorded = new Operation(
                 history.size(),
                 context.time(),
@@ -178,7 +186,9 @@ public final class Rehearsal {
                 operation.f(),
                 operation.key(),
                 value,
-                error);
+                error,
+                null,
+                errorKind);
         history.add(recorded);
         return recorded;
     }

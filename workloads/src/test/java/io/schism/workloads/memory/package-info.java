@@ -1,6 +1,6 @@
 /**
- * A store in memory into which bugs can be sown, and a rehearsal that drives a workload against it, one store call at a time in an order that
- * follows from a seed.
+ * An in-memory store with seeded bugs, and a deterministic scheduler that runs a workload against it one store call at
+ * a time.
  */
 @NullMarked
 package io.schism.workloads.memory;

@@ -28,7 +28,9 @@ class ReadsAfterOutageTest {
         assertThat(keys("++++")).containsExactly(0L, 1L, 2L, 3L);
     }
 
-    /** What one thread reads when each key lives for one read; {@code +} is an answer, {@code -} none. */
+    /**
+     * Returns the keys that one thread reads when each key is used once. {@code +} is a success, {@code -} a failure.
+     */
     private static List<Object> keys(String answers) {
         Generator generator = new ReadsAfterOutage(Generators.perKey(
                 1,

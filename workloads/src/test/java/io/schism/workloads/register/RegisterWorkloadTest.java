@@ -143,7 +143,7 @@ class RegisterWorkloadTest {
                         assertThat(each.checkers(CheckerOptions.ofDefaults())).isNotEmpty());
     }
 
-    /** Drives the workload on one thread, so that the store alone decides the verdict. */
+    /** Runs the workload on one thread, so that the verdict depends only on the store. */
     private Verdict verdict(Stores stores) {
         WorkloadOptions options = WorkloadOptions.builder()
                 .nodes(5)
@@ -190,7 +190,7 @@ class RegisterWorkloadTest {
         return new Operation(0, 0, 0, Operation.Type.INVOKE, f, 0L, value, null);
     }
 
-    /** One node answers with what was there before the last write. */
+    /** A cluster in which one node returns the value from before the last write. */
     private static final class StaleNode implements Stores, KeyValue {
         private final MemoryStores current;
         private final MemoryStores previous;

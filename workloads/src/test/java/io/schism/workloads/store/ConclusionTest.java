@@ -37,7 +37,7 @@ class ConclusionTest {
 
     @Test
     void goesOnBehindTheChangesToldBeforeWhenANodeHasForgottenTheFirst() {
-        // Given that changes up to position 6 were told, and then those from 8 on
+        // Given that events were delivered up to revision 6, and then from revision 8
         History before = History.of(List.of(
                 changes(Operation.Type.INVOKE, "from", 1),
                 changes(Operation.Type.OK, "at", 6),
@@ -46,12 +46,12 @@ class ConclusionTest {
         Generator written = after(new Conclusion(1, before), 0, Outcome.ok(Map.of("at", 12L)));
         assertThat(asks(written, SECOND)).isEqualTo(Map.of("from", 1L, "until", 12L));
 
-        // When the node has forgotten the first ones, or does not answer
+        // When the node has compacted the first events, or times out
         Generator forgotten =
                 after(written, SECOND, Outcome.of(new StoreException(Kind.COMPACTED, "before 5", null), true));
         Generator silent = after(written, SECOND, Outcome.of(new StoreException(Kind.TIMEOUT, "late", null), true));
 
-        // Then it is asked for those that nobody has told yet, or for all again
+        // Then the watch resumes at the first undelivered revision, or retries from the start
         assertThat(asks(forgotten, 2 * SECOND)).isEqualTo(Map.of("from", 7L, "until", 12L));
         assertThat(asks(silent, 2 * SECOND)).isEqualTo(Map.of("from", 1L, "until", 12L));
     }

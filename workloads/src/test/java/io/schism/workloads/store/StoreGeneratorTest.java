@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class StoreGeneratorTest {
-    /** Of eight threads on one node, the fifth waits for locks. */
+    /** With eight threads on one node, the fifth contends for locks. */
     private static final int LOCKS = 4;
 
-    /** And the sixth keeps leases alive. */
+    /** The sixth thread keeps leases alive. */
     private static final int KEEPS = 5;
 
-    /** Without leases, the fifth only reads. */
+    /** Without leases, the fifth thread only reads. */
     private static final int ASKS = 4;
 
     private static final int USES = 1;
@@ -49,7 +49,7 @@ class StoreGeneratorTest {
         List<String> asked = new ArrayList<>();
         for (long lease = 1; lease <= 10; lease++) {
             asked.add(sent.operation().f() + " " + sent.operation().value());
-            boolean gone = lease == 8; // the second one that was renewed
+            boolean gone = lease == 8; // the second keep-alive fails
             context = context.at(context.time() + 1_000_000_000L);
             Object answer = sent.operation().f().equals("put")
                     ? Map.of("at", lease)
@@ -89,7 +89,7 @@ class StoreGeneratorTest {
 
         assertThat(read.operation().f()).isEqualTo("get");
         assertThat(answered.next(asker.at(2 * SECOND)))
-                .as("the store has not moved on")
+                .as("no new read until the revision advances")
                 .isNotInstanceOf(Emit.class);
     }
 
@@ -106,7 +106,7 @@ class StoreGeneratorTest {
         assertThat(second.rest()
                         .update(late, completion(first, Operation.Type.INFO, null))
                         .next(late))
-                .as("the end of the first request is not taken for that of the second")
+                .as("the completion of the first request must not complete the second")
                 .isNotInstanceOf(Emit.class);
     }
 
@@ -118,7 +118,7 @@ class StoreGeneratorTest {
                 .build();
     }
 
-    /** All other threads are busy. */
+    /** Returns a context in which only the given thread is free. */
     private static Context only(int free, int threads) {
         Context context = Context.of(threads, 1);
         for (int thread = 0; thread < threads; thread++) {

@@ -59,7 +59,7 @@ class WatcherTest {
         assertThat(responses(outcome)).hasSize(1);
         assertThat(value(outcome).get("behind")).isEqualTo(true);
         assertThat(verdict(outcome)).isEqualTo(Verdict.UNKNOWN);
-        assertThat(watcher.follow(LAST).type()).as("told of nothing more").isEqualTo(Operation.Type.FAIL);
+        assertThat(watcher.follow(LAST).type()).as("no further events").isEqualTo(Operation.Type.FAIL);
     }
 
     @Test
@@ -101,7 +101,7 @@ class WatcherTest {
         return (List<?>) Objects.requireNonNull(value(outcome).get("responses"));
     }
 
-    /** Sends what it is told to. */
+    /** A scripted watch stream. */
     private static final class Stream implements Watches {
         private final Deque<Batch> pending = new ArrayDeque<>();
         private final List<Long> opened = new ArrayList<>();
