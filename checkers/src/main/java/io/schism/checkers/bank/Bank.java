@@ -1,9 +1,11 @@
 package io.schism.checkers.bank;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.LinkedHashMap;
@@ -15,16 +17,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transfers move money and neither make nor lose any: all reads have the same accounts and the same total, and no balance is below zero
- * unless accounts may be overdrawn. In the end every acknowledged transfer has taken place.
+ * Checks that transfers conserve money: every read returns the same accounts and the same total, no balance is negative
+ * unless overdrafts are allowed, and the final balances reflect every acknowledged transfer.
  *
- * <p>Operations: {@code transfer} with {@code {"from": account, "to": account, "amount": n}}, whatever becomes of it; {@code read},
- * {@code ok} with a map from each account to its balance, an integer, or with the list of balances of
- * the accounts 0, 1, …. Anomalies: {@code wrong-total}, {@code negative-balance},
- * {@code unexpected-account}, {@code missing-account}, {@code nil-balance}; and {@code wrong-balance}, when none of the reads that began after
- * the last transfer shows what the transfers leave in an account. Earlier reads may be old. Without initial balances the first read stands for
- * them: then two
- * reads that differ convict, while an error that all reads share goes unseen. One pass; ignores the budget.
+ * <p>Operations: {@code transfer} is invoked with {@code {"from": account, "to": account, "amount": n}}. {@code read}
+ * returns a map from accounts to integer balances, or a list of the balances of accounts 0, 1, ….
+ *
+ * <p>Anomalies: {@code wrong-total}, {@code negative-balance}, {@code unexpected-account}, {@code missing-account},
+ * {@code nil-balance} and {@code wrong-balance}. The last means that no read invoked after the last transfer returned
+ * the balances that the transfers imply; earlier reads may be stale.
+ *
+ * <p>If the initial balances are unknown, the first read is the baseline. Reads that disagree are then a violation, but
+ * an error common to all reads is not detected. Runs in linear time and ignores the budget.
  */
 public final class Bank implements Checker {
     private static final String NAME = "bank";
@@ -34,18 +38,18 @@ public final class Bank implements Checker {
     private final boolean negativeBalances;
 
     /**
-     * A checker that allows no negative balance.
+     * Creates a checker that forbids negative balances.
      *
-     * @param initial the balances at the beginning, or empty to take the first read for them
+     * @param initial the initial balances, or empty to use the first read as the baseline
      */
     public Bank(Optional<Map<String, Long>> initial) {
         this(initial, false);
     }
 
     /**
-     * A checker.
+     * Creates a checker.
      *
-     * @param initial the balances at the beginning, or empty to take the first read for them
+     * @param initial the initial balances, or empty to use the first read as the baseline
      * @param negativeBalances whether accounts may be overdrawn
      */
     public Bank(Optional<Map<String, Long>> initial, boolean negativeBalances) {
@@ -70,7 +74,7 @@ public final class Bank implements Checker {
                 reads.take(List.of(history.get(history.pairOf(i)), operation));
             }
         }
-        // A first read that other reads contradict may be the wrong one, so nothing is derived from it.
+        // If the totals disagree, the first read may be the wrong one, so derive no final balances from it.
         if (reads.yardstick != null && (initial.isPresent() || reads.lowest == reads.highest)) {
             new Closing(history, reads.yardstick).judge(findings);
         }
@@ -81,19 +85,19 @@ public final class Bank implements Checker {
         details.put("highestTotal", reads.count == 0 ? null : reads.highest);
         return findings.result(
                 details,
-                reads.count == 0 ? "the accounts were never read" : null,
-                "all " + reads.count + " reads hold "
-                        + (initial.isPresent() ? "the initial total" : "the same total as the first one"));
+                reads.count == 0 ? "no read of the accounts succeeded" : null,
+                Amounts.count(reads.count, "read") + " matched "
+                        + (initial.isPresent() ? "the initial total" : "the total of the first read"));
     }
 
-    /** What a read must hold: the accounts, and the sum of their balances. The operations that say so are empty for initial balances. */
+    /** The expected accounts and total. {@code from} is the read that they come from, or empty for initial balances. */
     private record Yardstick(Map<String, Long> balances, long total, List<Operation> from) {
         static Yardstick of(Map<String, Long> balances) {
             return new Yardstick(balances, sum(balances), List.of());
         }
     }
 
-    /** What a read found, by account; null when it is nothing of the kind. */
+    /** Returns the value of a read as a map from accounts to balances, or null if it is neither a map nor a list. */
     private static @Nullable Map<?, ?> accounts(@Nullable Object value) {
         if (value instanceof List<?> balances) {
             Map<Object, @Nullable Object> map = new LinkedHashMap<>();
@@ -104,14 +108,14 @@ public final class Bank implements Checker {
     }
 
     private static String describe(Operation read) {
-        return "the read by process " + read.process() + " (operation " + read.index() + ")";
+        return "the " + OperationLabel.of(read) + " (operation " + read.index() + ")";
     }
 
     private static long sum(Map<String, Long> balances) {
         return balances.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** What the transfers leave in each account, and whether a read after the last of them shows it. */
+    /** Bounds each account's final balance from the transfers, and checks the final reads against those bounds. */
     private static final class Closing {
         private final History history;
         private final Map<String, Long> least;
@@ -146,14 +150,14 @@ public final class Bank implements Checker {
             if (outcome == Operation.Type.FAIL) {
                 return;
             }
-            // The read that we start from may be old, so it may lack even a transfer that was done before it.
+            // The baseline read may be stale, so it may lack even a transfer that completed before it.
             boolean sure = outcome == Operation.Type.OK && (began == History.NONE || position > history.pairOf(began));
             if (history.get(position).value() instanceof Map<?, ?> value
                     && value.get("amount") instanceof Long amount) {
                 move(String.valueOf(value.get("from")), -amount, sure);
                 move(String.valueOf(value.get("to")), amount, sure);
             } else {
-                least.clear(); // of an unknown amount: nothing can be said of any account
+                least.clear(); // The amount is unknown, so no balance can be bounded.
             }
         }
 
@@ -166,7 +170,7 @@ public final class Bank implements Checker {
             List<Operation> last = List.of();
             String wrong = null;
             if (lastTransfer == History.NONE) {
-                return; // only the reads were recorded
+                return; // The history has no transfers.
             }
             for (int i = lastTransfer + 1; i < history.size(); i++) {
                 Operation read = history.get(i);
@@ -186,8 +190,10 @@ public final class Bank implements Checker {
             if (wrong != null) {
                 findings.add(
                         "wrong-balance",
-                        "process " + last.get(1).process() + " found " + wrong
-                                + (firstRead.isEmpty() ? "" : ", if " + describe(firstRead.get(1)) + " was right"),
+                        "Wrong balance: final " + OperationLabel.of(last.get(1)) + " returned " + wrong
+                                + (firstRead.isEmpty()
+                                        ? ""
+                                        : ", assuming that " + describe(firstRead.get(1)) + " was correct"),
                         Stream.concat(firstRead.stream(), last.stream()).toList(),
                         Map.of());
             }
@@ -199,8 +205,8 @@ public final class Bank implements Checker {
                 Long high = most.get(String.valueOf(one.getKey()));
                 if (low != null && high != null && one.getValue() instanceof Long held && (held < low || held > high)) {
                     String bound = low.equals(high) ? "" : held < low ? "at least " : "at most ";
-                    return held + " in account " + one.getKey() + ", but the transfers leave " + bound
-                            + (held < low ? low : high) + " in it";
+                    return held + " for account " + one.getKey() + ", but the transfers imply " + bound
+                            + (held < low ? low : high);
                 }
             }
             return null;
@@ -228,7 +234,7 @@ public final class Bank implements Checker {
             Operation completion = read.get(1);
             Map<?, ?> map = accounts(completion.value());
             if (map == null) {
-                findings.unfit(completion, "a read of a bank needs a map from accounts to balances");
+                findings.unfit(completion, "a read must return a map from accounts to balances, or a list of balances");
                 return;
             }
             Map<String, Long> balances = balances(read, map);
@@ -245,14 +251,14 @@ public final class Bank implements Checker {
             compare(read, balances, total, yardstick);
         }
 
-        /** The balances that are there; a nil one is a finding. */
+        /** Returns the integer balances of a read, and reports the others. */
         private Map<String, Long> balances(List<Operation> read, Map<?, ?> map) {
             Map<String, Long> balances = new LinkedHashMap<>();
             map.forEach((account, balance) -> {
                 if (balance instanceof Long amount) {
                     balances.put(String.valueOf(account), amount);
                 } else if (balance == null) {
-                    add("nil-balance", "found no balance in account " + account, read, List.of());
+                    add("nil-balance", "Nil balance", "returned null for account " + account, read, List.of());
                 } else {
                     findings.unfit(
                             read.get(1), "the balance of account " + account + " (" + balance + ") must be an integer");
@@ -266,17 +272,28 @@ public final class Bank implements Checker {
                 if (!expected.balances().containsKey(account)) {
                     add(
                             "unexpected-account",
-                            "found account " + account + (expected.from().isEmpty() ? ", which there is not" : ""),
+                            "Unexpected account",
+                            "returned account " + account + (expected.from().isEmpty() ? ", which does not exist" : ""),
                             read,
                             expected.from());
                 }
                 if (balance < 0 && !negativeBalances) {
-                    add("negative-balance", "found " + balance + " in account " + account, read, List.of());
+                    add(
+                            "negative-balance",
+                            "Negative balance",
+                            "returned " + balance + " for account " + account,
+                            read,
+                            List.of());
                 }
             });
             for (String account : expected.balances().keySet()) {
                 if (!balances.containsKey(account)) {
-                    add("missing-account", "did not find account " + account, read, expected.from());
+                    add(
+                            "missing-account",
+                            "Missing account",
+                            "did not return account " + account,
+                            read,
+                            expected.from());
                 }
             }
             if (total == expected.total()) {
@@ -286,7 +303,10 @@ public final class Bank implements Checker {
             }
         }
 
-        /** The first one is shown with what led to it. Later ones mostly see the same damage again, so they only count. */
+        /**
+         * Reports the first wrong total with its preceding transfers. Later ones usually repeat it and are only
+         * counted.
+         */
         private void wrongTotal(List<Operation> read, Map<String, Long> balances, long total, Yardstick expected) {
             if (findings.count("wrong-total") > 0) {
                 findings.again("wrong-total");
@@ -312,16 +332,16 @@ public final class Bank implements Checker {
             details.put("failing", read.get(1).index());
             findings.add(
                     "wrong-total",
-                    "process " + read.get(1).process() + " found " + total + " in all accounts together, not "
+                    "Wrong total: " + OperationLabel.of(read.get(1)) + " returned a total of " + total + ", expected "
                             + expected.total() + mismatch.suspicion(expected.total() - total),
                     mismatch.operations(),
                     details);
         }
 
-        private void add(String title, String found, List<Operation> read, List<Operation> against) {
+        private void add(String title, String anomaly, String found, List<Operation> read, List<Operation> against) {
             findings.add(
                     title,
-                    "process " + read.get(1).process() + " " + found
+                    anomaly + ": " + OperationLabel.of(read.get(1)) + " " + found
                             + (against.isEmpty()
                                     ? ""
                                     : ", unlike " + describe(against.get(1)) + "; either may be wrong"),

@@ -4,6 +4,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.Verdict;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -58,8 +59,8 @@ public final class BankTotal implements Checker {
             if (sum != total) {
                 findings.add(
                         "wrong-total",
-                        "read by process " + read.process() + " (operation " + read.index() + ") returned a total of "
-                                + sum + " instead of " + total,
+                        "Wrong total: " + OperationLabel.of(read) + " returned a total of " + sum + ", expected "
+                                + total,
                         List.of(history.get(history.pairOf(i)), read),
                         Map.of("total", sum, "expected", total, "failing", read.index()));
             }

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What lies between the last right total and the first wrong one: the transfers of that time, and what they mean for each account. A total says
- * that money is missing; only this shows where it went.
+ * The transfers between the last read with the correct total and the first read with a wrong one. Breaks them down by
+ * account, to show where money was lost or created.
  */
 final class Mismatch {
     private final List<Operation> right;
@@ -24,12 +24,13 @@ final class Mismatch {
     private final List<Transfer> transfers = new ArrayList<>();
 
     /**
-     * Collects the transfers.
+     * Collects the transfers between two reads.
      *
-     * @param right the last read with the right total, invocation and completion; empty when there is none, for the beginning of the history
-     * @param before its balances
-     * @param wrong the first read with a wrong total
-     * @param after its balances
+     * @param right the invocation and completion of the last correct read; empty to start at the beginning of the
+     *     history
+     * @param before the balances of that read, or the initial balances
+     * @param wrong the invocation and completion of the first read with a wrong total
+     * @param after the balances of that read
      */
     Mismatch(
             History history,
@@ -60,7 +61,7 @@ final class Mismatch {
         }
     }
 
-    /** One that did not fail. */
+    /** A transfer that succeeded or is indeterminate. */
     private record Transfer(Operation invocation, @Nullable Operation completion, String from, String to, long amount) {
         static @Nullable Transfer of(Operation invocation, @Nullable Operation completion) {
             boolean failed = completion != null && completion.type() == Operation.Type.FAIL;
@@ -76,12 +77,12 @@ final class Mismatch {
                     : null;
         }
 
-        /** The last one of its two operations. */
+        /** Returns the history index of the completion, or of the invocation if there is none. */
         long end() {
             return Objects.requireNonNullElse(completion, invocation).index();
         }
 
-        /** What it does to an account. */
+        /** Returns the net change to an account's balance. */
         long change(String account) {
             return (to.equals(account) ? amount : 0) - (from.equals(account) ? amount : 0);
         }
@@ -93,11 +94,11 @@ final class Mismatch {
         String words(String account) {
             boolean sure = completion != null && completion.type() == Operation.Type.OK;
             return String.format(Locale.ROOT, "%+d", change(account)) + " by process " + invocation.process()
-                    + (sure ? "" : " (unknown)");
+                    + (sure ? "" : " (indeterminate)");
         }
     }
 
-    /** The two reads and the transfers. */
+    /** Returns the operations of both reads and of the transfers. */
     List<Operation> operations() {
         return Stream.concat(
                         Stream.concat(right.stream(), wrong.stream()),
@@ -107,7 +108,10 @@ final class Mismatch {
                 .toList();
     }
 
-    /** A row for each account that changed or should have: what it held, what the transfers did to it, what it held then. */
+    /**
+     * Returns one row per account that changed or had transfers: its balance before, its transfers, and its balance
+     * after.
+     */
     List<Map<String, Object>> accounts() {
         List<Map<String, Object>> rows = new ArrayList<>();
         before.forEach((account, held) -> {
@@ -129,8 +133,8 @@ final class Mismatch {
     }
 
     /**
-     * Two transfers that changed one account at the same time, if the money that is missing or too much is just what one of them moved: then the
-     * other one has probably overwritten it. Empty when there are none.
+     * Returns a hint at a lost update, if a transfer of exactly the missing or surplus amount was concurrent with
+     * another transfer on the same account. Otherwise returns an empty string.
      */
     String suspicion(long missing) {
         for (Transfer lost : transfers) {
@@ -141,8 +145,9 @@ final class Mismatch {
                         && other.change(account) != 0
                         && other.during(lost)) {
                     return "; processes " + lost.invocation().process() + " and "
-                            + other.invocation().process() + " changed account " + account
-                            + " at the same time, so one may have overwritten the other";
+                            + other.invocation().process()
+                            + " ran concurrent transfers on account " + account
+                            + ", so one may have overwritten the other";
                 }
             }
         }

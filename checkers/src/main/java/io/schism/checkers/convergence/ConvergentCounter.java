@@ -1,9 +1,11 @@
 package io.schism.checkers.convergence;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
@@ -15,15 +17,17 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At the end everybody has the right sum: the last read of each process is the sum of all acknowledged additions and of any of those whose outcome is
- * unknown.
+ * Checks an eventually consistent counter: the last final read of each process must equal the sum of all acknowledged
+ * adds and any subset of the indeterminate ones.
  *
- * <p>Operations: {@code add} with an integer; {@code read}, {@code ok} with an integer, or null for 0; a read after the last add is invoked with the value
- * {@code "final"}. Earlier reads are not judged. Anomaly: {@code wrong-sum}. Without final reads the verdict is unknown. Ignores the budget.
+ * <p>Operations: {@code add} is invoked with an integer. {@code read} returns an integer, or null for 0. A final read
+ * is one invoked with the value {@code "final"}, after the last add; other reads are not checked.
+ *
+ * <p>Anomaly: {@code wrong-sum}. The verdict is unknown without final reads. Ignores the budget.
  */
 public final class ConvergentCounter implements Checker {
     private static final String NAME = "convergent-counter";
-    /** Above this only the lowest and the highest sum are looked at. */
+    /** The widest range of sums to enumerate. For a wider range, only the bounds are checked. */
     private static final long WIDEST = 10_000_000;
 
     @Override
@@ -39,14 +43,15 @@ public final class ConvergentCounter implements Checker {
         last.answered().forEach((process, position) -> {
             Operation read = history.get(position);
             if (read.value() != null && !(read.value() instanceof Long)) {
-                findings.unfit(read, "a read of a counter needs an integer");
+                findings.unfit(read, "a counter read must return an integer");
                 return;
             }
             long value = read.value() instanceof Long number ? number : 0;
             if (!sums.allow(value)) {
                 findings.add(
                         "wrong-sum",
-                        "process " + process + " has " + read.value() + " in its last read, but " + sums.words(),
+                        "Wrong sum: final " + OperationLabel.of(read) + " returned " + read.value() + ", but "
+                                + sums.words(),
                         List.of(history.get(history.pairOf(position)), read),
                         Map.of("value", value, "acknowledged", sums.certain()));
             }
@@ -58,21 +63,22 @@ public final class ConvergentCounter implements Checker {
         return findings.result(
                 details,
                 last.answered().isEmpty() || !last.silent().isEmpty() ? last.missing("the counter") : null,
-                "at the end all " + last.answered().size() + " readers had a right sum; " + sums.words());
+                Amounts.count(last.answered().size(), "final read") + " returned a valid sum; " + sums.words());
     }
 
-    /** Which sums are right after this history. */
+    /** Returns a predicate that accepts the valid final values of the counter. */
     public static LongPredicate rightSums(History history) {
         return Sums.of(history)::allow;
     }
 
     /**
-     * The sums that are right.
+     * The valid final values of the counter.
      *
-     * @param certain of all acknowledged additions
-     * @param unknown how many additions may or may not have taken effect
-     * @param lowest the lowest sum that is right
-     * @param reachable which are right, from the lowest; null when there are too many to tell
+     * @param certain the sum of the acknowledged adds
+     * @param unknown the number of indeterminate adds
+     * @param lowest the lowest valid sum
+     * @param highest the highest valid sum
+     * @param reachable the valid sums as offsets from {@code lowest}; null if the range is too wide to enumerate
      */
     private record Sums(
             long certain,
@@ -107,7 +113,7 @@ public final class ConvergentCounter implements Checker {
             return new Sums(certain, perhaps.size(), lowest, highest, reachable(lowest, highest, certain, perhaps));
         }
 
-        /** Which sums the unknown additions can make, one addition after another. */
+        /** Computes the subset sums of the indeterminate adds, as offsets from {@code lowest}. */
         private static @Nullable BitSet reachable(long lowest, long highest, long certain, List<Long> perhaps) {
             if (highest - lowest > WIDEST) {
                 return null;
@@ -127,12 +133,13 @@ public final class ConvergentCounter implements Checker {
         }
 
         String words() {
-            return unknown == 0
-                    ? "the acknowledged additions make " + certain
-                    : "the acknowledged additions make " + certain + ", and " + unknown
-                            + " of unknown outcome allow "
-                            + (reachable == null || reachable.cardinality() > highest - lowest ? "" : "only some sums ")
-                            + "from " + lowest + " to " + highest;
+            String acknowledged = "the acknowledged adds total " + certain;
+            if (unknown == 0) {
+                return acknowledged;
+            }
+            boolean gaps = reachable != null && reachable.cardinality() <= highest - lowest;
+            return acknowledged + ", and with " + Amounts.count(unknown, "indeterminate add") + " the sum can be "
+                    + (gaps ? "only some values " : "") + "from " + lowest + " to " + highest;
         }
     }
 }

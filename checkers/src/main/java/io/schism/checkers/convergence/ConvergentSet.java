@@ -1,9 +1,11 @@
 package io.schism.checkers.convergence;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -16,10 +18,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At the end everybody has everything: the last read of each process holds every element that was acknowledged or that anybody has read.
+ * Checks an eventually consistent set: the last final read of each process must contain every element that was
+ * acknowledged or read before that read was invoked.
  *
- * <p>Operations: {@code add} with an element; {@code read}, {@code ok} with the list of all elements; a read after the last add is invoked with the value
- * {@code "final"}. Anomaly: {@code missing}. Without final reads the verdict is unknown. Ignores the budget.
+ * <p>Operations: {@code add} is invoked with an element. {@code read} returns the list of all elements. A final read is
+ * one invoked with the value {@code "final"}, after the last add.
+ *
+ * <p>Anomaly: {@code missing}. The verdict is unknown without final reads. Ignores the budget.
  */
 public final class ConvergentSet implements Checker {
     private static final String NAME = "convergent-set";
@@ -42,10 +47,10 @@ public final class ConvergentSet implements Checker {
                     Operation before = history.get(since);
                     findings.add(
                             "missing",
-                            "process " + process + " lacks " + Literal.of(element) + " in its last read, but "
-                                    + "process " + before.process()
-                                    + (before.f().equals("add") ? " acknowledged it" : " had it")
-                                    + " before",
+                            "Missing element: final " + OperationLabel.of(read) + " did not return "
+                                    + Literal.of(element)
+                                    + ", although " + OperationLabel.of(before) + " had already "
+                                    + (before.f().equals("add") ? "acknowledged it" : "returned it"),
                             List.of(
                                     history.get(history.pairOf(since)),
                                     before.f().equals("add") ? before : ShortRead.of(before, element),
@@ -61,16 +66,16 @@ public final class ConvergentSet implements Checker {
         return findings.result(
                 details,
                 last.answered().isEmpty() || !last.silent().isEmpty() ? last.missing("the set") : null,
-                "at the end all " + last.answered().size() + " readers had all that was known before they asked; "
-                        + known.size() + " elements were seen in all");
+                Amounts.count(last.answered().size(), "final read") + " returned every previously known element; "
+                        + Amounts.count(known.size(), "element") + " in total");
     }
 
-    /** The elements that were acknowledged or read by anybody. */
+    /** Returns all elements that were acknowledged or read. */
     public static Set<Object> known(History history) {
         return firstKnown(history).keySet();
     }
 
-    /** By element, where it was acknowledged or first read. */
+    /** Maps each element to the history index at which it was first acknowledged or read. */
     private static Map<Object, Integer> firstKnown(History history) {
         Map<Object, Integer> known = new LinkedHashMap<>();
         for (int i = 0; i < history.size(); i++) {

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The last final read of each process. A read is final when it is invoked with the value {@link #FINAL}, after the last change.
+ * The last final read of each process. A final read is invoked with the value {@link #FINAL}, after the last write.
  *
- * @param answered positions of the last {@code ok} read by process
- * @param silent positions of an invocation by process, for those of which no final read was answered
+ * @param answered the history index of the last {@code ok} final read, by process
+ * @param silent the history index of an invocation, for each process whose final reads all failed or timed out
  */
 record LastReads(Map<Integer, Integer> answered, Map<Integer, Integer> silent) {
     static final String FINAL = "final";
@@ -33,10 +33,12 @@ record LastReads(Map<Integer, Integer> answered, Map<Integer, Integer> silent) {
         return new LastReads(answered, silent);
     }
 
-    /** Why not everything could be judged, or null. */
+    /**
+     * Explains why the final state is unknown. Requires that no final read succeeded, or that some process has none.
+     */
     String missing(String what) {
         return answered.isEmpty()
-                ? what + " was never read at the end, so it is unknown whether all nodes agree"
-                : "process " + silent.keySet().iterator().next() + " got no answer to its final reads";
+                ? "no final read of " + what + " succeeded, so it is unknown whether the nodes converged"
+                : "no final read by process " + silent.keySet().iterator().next() + " succeeded";
     }
 }

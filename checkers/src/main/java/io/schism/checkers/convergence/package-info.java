@@ -1,6 +1,7 @@
 /**
- * Eventual consistency: when nothing changes any more, every node has everything. {@link io.schism.checkers.convergence.ConvergentSet} and
- * {@link io.schism.checkers.convergence.ConvergentCounter} judge the last reads.
+ * Eventual consistency checkers: once writes stop, all nodes must converge.
+ * {@link io.schism.checkers.convergence.ConvergentSet} and {@link io.schism.checkers.convergence.ConvergentCounter}
+ * check the final reads.
  */
 @NullMarked
 package io.schism.checkers.convergence;

@@ -1,9 +1,11 @@
 package io.schism.checkers.counter;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.ArrayList;
@@ -16,13 +18,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each read of a counter lies within bounds: at least what was certainly added before it began, at most that and all that may have
- * been added before it ended. An earlier read bounds a later one in the same way.
+ * Checks that each read of a counter is within bounds: at least the sum of the adds acknowledged before its invocation,
+ * and at most the sum of the adds invoked before its completion. Earlier reads also bound later ones.
  *
- * <p>Operations: {@code add} with an integer, which may be negative, or null for 1; {@code read}, {@code ok} with an integer, or null for
- * 0, as a counter reads that nobody has touched. Each key is a counter of its own. An {@code ok} add counts from its completion for sure and from its invocation perhaps; an {@code info} add counts perhaps for ever; a
- * {@code fail} never. A negative addend widens the bounds downwards instead of upwards. Anomaly: {@code out-of-bounds}. One pass; ignores the
- * budget. The bounds are necessary, not sufficient: {@code --model counter} asks for linearizability.
+ * <p>Operations: {@code add} is invoked with an integer, or null for 1. {@code read} returns an integer, or null for 0
+ * (an unset counter). Each key is a separate counter. An {@code ok} add may apply from its invocation and must apply by
+ * its completion. An {@code info} add may apply at any time after its invocation, and a {@code fail} never applies. A
+ * negative add widens the bounds downward.
+ *
+ * <p>Anomaly: {@code out-of-bounds}. Runs in one pass and ignores the budget. The bounds are necessary but not
+ * sufficient for linearizability; use {@code --model counter} to check that.
  */
 public final class CounterBounds implements Checker {
     private static final String NAME = "counter";
@@ -31,9 +36,9 @@ public final class CounterBounds implements Checker {
     private final long initial;
 
     /**
-     * A checker.
+     * Creates a checker.
      *
-     * @param initial what every counter begins at
+     * @param initial the initial value of every counter
      */
     public CounterBounds(long initial) {
         this.initial = initial;
@@ -67,7 +72,9 @@ public final class CounterBounds implements Checker {
         details.put("reads", reads);
         details.put("outOfBounds", findings.count("out-of-bounds"));
         return findings.result(
-                details, reads == 0 ? "the counter was never read" : null, "all " + reads + " reads lie within bounds");
+                details,
+                reads == 0 ? "no read of the counter succeeded" : null,
+                Amounts.count(reads, "read") + " stayed within bounds");
     }
 
     private static void add(History history, int position, Sums counter, Findings findings) {
@@ -80,7 +87,7 @@ public final class CounterBounds implements Checker {
         }
         Object given = (invocation ? operation : history.get(pair)).value();
         if (given != null && !(given instanceof Long)) {
-            findings.undecidable(operation, "an add needs an integer, or null for 1");
+            findings.undecidable(operation, "an add requires an integer, or null for 1");
             return;
         }
         long amount = given instanceof Long number ? number : 1;
@@ -105,7 +112,7 @@ public final class CounterBounds implements Checker {
             return false;
         }
         if (operation.value() != null && !(operation.value() instanceof Long)) {
-            findings.unfit(operation, "a read of a counter needs an integer");
+            findings.unfit(operation, "a counter read must return an integer");
             return false;
         }
         long value = operation.value() instanceof Long number ? number : 0;
@@ -124,33 +131,39 @@ public final class CounterBounds implements Checker {
         }
         findings.add(
                 "out-of-bounds",
-                "process " + operation.process() + " read " + operation.value() + ", but the counter was "
-                        + (tooLow ? "at least " : "at most ") + broken.value() + " while it read",
+                "Counter out of bounds: " + OperationLabel.of(operation) + " returned " + operation.value()
+                        + ", expected "
+                        + (tooLow ? "at least " : "at most ") + broken.value()
+                        + (broken.read() == History.NONE
+                                ? ""
+                                : " given the earlier " + OperationLabel.of(history.get(broken.read()))),
                 shown,
                 Map.of("value", value, "lower", lower.value(), "upper", upper.value()));
         return true;
     }
 
-    /** A bound, and the earlier read that set it; {@link History#NONE} when the adds did. */
+    /** A bound and the history index of the read that implies it, or {@link History#NONE} if the adds alone do. */
     private record Bound(long value, int read) {
         Bound plus(long more) {
             return new Bound(value + more, read);
         }
     }
 
-    /** Sums of what was added to one counter so far, additions and subtractions apart. */
+    /** The running sums for one counter, with increments and decrements kept separately. */
     private static final class Sums {
         private final long initial;
         private final Map<Integer, Began> reading = new HashMap<>();
-        /** What may have taken effect. */
+        /** The sum of the increments that may have been applied. */
         private long begunUp;
 
         private long begunDown;
-        /** What has taken effect for sure. */
+        /** The sum of the acknowledged increments. */
         private long doneUp;
 
         private long doneDown;
-        /** What earlier reads found, less all that was subtracted (added) for sure before: the strictest of them. */
+        /**
+         * The highest value of any earlier read, excluding the decrements acknowledged before that read was invoked.
+         */
         private @Nullable Bound floor;
 
         private @Nullable Bound ceiling;
@@ -159,7 +172,7 @@ public final class CounterBounds implements Checker {
             this.initial = initial;
         }
 
-        /** The bounds when a read began; what was begun by its end is still to be added. */
+        /** The bounds at a read's invocation. The adds invoked before its completion widen them. */
         record Began(Bound lower, Bound upper, long doneUp, long doneDown) {}
 
         void readBegins(int process) {

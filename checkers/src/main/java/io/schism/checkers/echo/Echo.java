@@ -1,9 +1,11 @@
 package io.schism.checkers.echo;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -14,9 +16,10 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every answer repeats what was sent.
+ * Checks that every response echoes its request.
  *
- * <p>Operations: {@code echo} with any value, {@code ok} with the same. Anomaly: {@code wrong-echo}. One pass; ignores the budget.
+ * <p>Operations: {@code echo} is invoked with any value and must return the same value. Anomaly: {@code wrong-echo}.
+ * Runs in one pass and ignores the budget.
  */
 public final class Echo implements Checker {
     private static final String NAME = "echo";
@@ -40,8 +43,8 @@ public final class Echo implements Checker {
             if (!Objects.equals(request.value(), answer.value())) {
                 findings.add(
                         "wrong-echo",
-                        "process " + answer.process() + " sent " + Literal.of(request.value()) + " and was answered "
-                                + Literal.of(answer.value()),
+                        "Wrong echo: " + OperationLabel.of(answer) + " returned " + Literal.of(answer.value())
+                                + ", expected " + Literal.of(request.value()),
                         List.of(request, answer),
                         Map.of());
             }
@@ -50,7 +53,7 @@ public final class Echo implements Checker {
         details.put("responses", answered);
         return findings.result(
                 details,
-                answered == 0 ? "nothing was answered" : null,
-                "all " + answered + " answers repeat the request");
+                answered == 0 ? "no echo request succeeded" : null,
+                Amounts.count(answered, "response") + " echoed the request");
     }
 }

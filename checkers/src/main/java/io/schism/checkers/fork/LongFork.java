@@ -1,9 +1,11 @@
 package io.schism.checkers.fork;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -17,14 +19,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All readers see independent writes appear in one order (no long fork: Sovran et al., <i>Transactional storage for geo-replicated
- * systems</i>, SOSP 2011, section 3).
+ * Checks for long forks: two reads that observe two independent writes in opposite orders (Sovran et al.,
+ * <i>Transactional storage for geo-replicated systems</i>, SOSP 2011, section 3).
  *
- * <p>Operations: transactions as lists of {@code [f, key, value]}, under any name. A write is {@code [["w", key, value]]}, each key written at most
- * once; a read is {@code [["r", key, value-or-null], …]}, each key once, and only {@code ok} ones count. A key may have had a value before the first
- * write: then one value that nobody tried to write stands for it, as null does elsewhere. Anomalies: {@code long-fork}: of two
- * reads of the same two keys each saw the write that the other missed; {@code unexpected-value}: a value was read that nobody had tried to
- * write, or whose write failed. Time is that of the pairs of keys in each read; ignores the budget.
+ * <p>Operations are transactions with any name, given as lists of {@code [f, key, value]}. A write is {@code [["w",
+ * key, value]]}, and each key is written at most once. A read is {@code [["r", key, value-or-null], …]} with distinct
+ * keys; only {@code ok} reads are checked. If a key was read with exactly one unwritten value and never as null, that
+ * value counts as its initial value.
+ *
+ * <p>Anomalies: {@code long-fork}, when each of two reads observed a write that the other missed, and
+ * {@code unexpected-value}, when a read returned a value whose write failed or had not been invoked. Takes time
+ * quadratic in the number of keys per read, and ignores the budget.
  */
 public final class LongFork implements Checker {
     private static final String NAME = "long-fork";
@@ -63,7 +68,7 @@ public final class LongFork implements Checker {
             reads++;
             sawWrite |= snapshot.values().values().stream().anyMatch(Objects::nonNull);
             groups.add(snapshot.values().keySet());
-            if (anyWrite) { // a history of reads alone was recorded without its writes; then nothing is unexpected
+            if (anyWrite) { // A history recorded without its writes has no unexpected values.
                 compare(snapshot, tried, findings);
             }
             look(snapshot, seen, findings);
@@ -75,12 +80,12 @@ public final class LongFork implements Checker {
         return findings.result(
                 details,
                 reads == 0
-                        ? "no ok operation reads keys as [\"r\", key, value]"
-                        : sawWrite ? null : "no read saw a write, so nothing is known of their order",
-                "all " + reads + " reads see the writes in one order");
+                        ? "no successful read of the form [\"r\", key, value] was found"
+                        : sawWrite ? null : "no read observed a write, so the order of writes was not checked",
+                "no long fork in " + Amounts.count(reads, "read"));
     }
 
-    /** By key, the value that it had before the first write, where that was not null: nobody tried to write it, and nobody read null. */
+    /** Returns the non-null initial values by key: the only unwritten value of a key that was never read as null. */
     private static Map<String, Object> before(History history) {
         Map<String, Set<@Nullable Object>> written = new HashMap<>();
         Map<String, Set<@Nullable Object>> read = new HashMap<>();
@@ -114,10 +119,10 @@ public final class LongFork implements Checker {
         }
     }
 
-    /** Somebody saw the write of the first key without that of the second. */
+    /** A read observed the write of {@code key} but not the write of {@code missing}. */
     private record Ahead(String key, String missing) {}
 
-    /** What one transaction of reads saw, by key; null for nothing yet. */
+    /** The values that a read-only transaction returned, by key; null for the initial value. */
     private record Snapshot(Operation invocation, Operation completion, Map<String, @Nullable Object> values) {
         static Snapshot of(
                 Operation invocation,
@@ -130,7 +135,7 @@ public final class LongFork implements Checker {
                 List<?> read = (List<?>) step;
                 String key = String.valueOf(read.get(1));
                 if (values.containsKey(key)) {
-                    findings.unfit(completion, "it reads key " + key + " a second time; read each key once");
+                    findings.unfit(completion, "key " + key + " is read twice; read each key once per transaction");
                 }
                 values.put(key, Objects.equals(read.get(2), before.get(key)) ? null : read.get(2));
             }
@@ -146,7 +151,7 @@ public final class LongFork implements Checker {
         return step instanceof List<?> parts && parts.size() == 3 && f.equals(parts.get(0));
     }
 
-    /** Takes note of what each key may hold: the one value that somebody tried to write. True when the transaction writes. */
+    /** Records the value written to each key unless the transaction failed. Returns whether the transaction writes. */
     private static boolean write(
             Operation invocation, List<?> transaction, boolean failed, Map<String, Object> tried, Findings findings) {
         boolean writes = false;
@@ -157,10 +162,9 @@ public final class LongFork implements Checker {
             writes = true;
             List<?> write = (List<?>) step;
             if (write.get(2) == null) {
-                findings.undecidable(invocation, "a write needs a value");
+                findings.undecidable(invocation, "a write requires a non-null value");
             } else if (!failed && tried.putIfAbsent(String.valueOf(write.get(1)), write.get(2)) != null) {
-                findings.undecidable(
-                        invocation, "key " + write.get(1) + " is written a second time; write each key once");
+                findings.undecidable(invocation, "key " + write.get(1) + " is written twice; write each key once");
             }
         }
         return writes;
@@ -171,15 +175,16 @@ public final class LongFork implements Checker {
             if (value != null && !value.equals(tried.get(key))) {
                 findings.add(
                         "unexpected-value",
-                        "process " + snapshot.completion().process() + " read " + Literal.of(value) + " from " + key
-                                + ", which no client wrote, or whose write failed",
+                        "Unexpected value: " + OperationLabel.of(snapshot.completion()) + " returned "
+                                + Literal.of(value) + " for key " + key
+                                + ", which no client had tried to write, or whose write failed",
                         List.of(snapshot.invocation(), snapshot.completion()),
                         Map.of("key", key));
             }
         });
     }
 
-    /** Compares with all reads before; one finding for each read that disagrees. */
+    /** Compares a read with all earlier reads, and reports at most one long fork for it. */
     private static void look(Snapshot snapshot, Map<Ahead, Snapshot> seen, Findings findings) {
         boolean reported = false;
         for (Map.Entry<String, @Nullable Object> there : snapshot.values().entrySet()) {
@@ -204,9 +209,10 @@ public final class LongFork implements Checker {
     private static void report(Snapshot one, Snapshot other, Ahead ahead, Findings findings) {
         findings.add(
                 "long-fork",
-                "process " + one.completion().process() + " saw the write of " + ahead.missing() + " without that of "
-                        + ahead.key() + ", process " + other.completion().process() + " saw the write of " + ahead.key()
-                        + " without that of " + ahead.missing(),
+                "Long fork: " + OperationLabel.of(one.completion()) + " observed the write of " + ahead.missing()
+                        + " but not "
+                        + ahead.key() + ", while " + OperationLabel.of(other.completion()) + " observed " + ahead.key()
+                        + " but not " + ahead.missing(),
                 List.of(one.invocation(), one.completion(), other.invocation(), other.completion()),
                 Map.of("keys", List.of(ahead.missing(), ahead.key())));
     }

@@ -1,10 +1,13 @@
 package io.schism.checkers.ids;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
+import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -13,11 +16,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No identifier is handed out twice.
+ * Checks that generated IDs are unique.
  *
- * <p>Operations: {@code generate}; invoked with null, {@code ok} with the identifier (any value but null). {@code fail} and {@code info}
- * handed out nothing that anybody saw and are left aside. With keys, identifiers must be unique per key. Anomaly:
- * {@code duplicate-id}. One pass; ignores the budget.
+ * <p>Operations: {@code generate} is invoked with null and returns a non-null ID. Failed and indeterminate operations
+ * are ignored, because no client received their ID. If operations have keys, IDs must be unique per key.
+ *
+ * <p>Anomaly: {@code duplicate-id}. Runs in one pass and ignores the budget.
  */
 public final class UniqueIds implements Checker {
     private static final String NAME = "unique-ids";
@@ -46,15 +50,15 @@ public final class UniqueIds implements Checker {
             acknowledged++;
             Object id = operation.value();
             if (id == null) {
-                findings.unfit(operation, "it has no value; record the identifier");
+                findings.unfit(operation, "the value is missing; record the generated ID");
                 continue;
             }
             Operation before = first.putIfAbsent(new Owner(operation.key(), id), operation);
             if (before != null) {
                 findings.add(
                         "duplicate-id",
-                        "identifier " + id + " was handed out to process " + before.process() + " and again to process "
-                                + operation.process(),
+                        "Duplicate ID: " + OperationLabel.of(operation) + " returned " + Literal.of(id) + ", which "
+                                + OperationLabel.of(before) + " had already returned",
                         List.of(before, operation),
                         Map.of("id", id));
             }
@@ -65,8 +69,9 @@ public final class UniqueIds implements Checker {
         details.put("distinct", (long) first.size());
         return findings.result(
                 details,
-                acknowledged == 0 ? "no identifier was handed out" : null,
-                "all " + acknowledged + " identifiers differ");
+                acknowledged == 0 ? "no ID was generated" : null,
+                "no duplicates in " + Amounts.count(acknowledged, "generated ID")
+                        + (first.keySet().stream().anyMatch(owner -> owner.key() != null) ? ", checked per key" : ""));
     }
 
     private record Owner(@Nullable Object key, Object id) {}

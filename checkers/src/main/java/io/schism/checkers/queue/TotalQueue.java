@@ -1,9 +1,11 @@
 package io.schism.checkers.queue;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -15,21 +17,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes into a queue comes out, once, in whatever order.
+ * Checks that every enqueued element is dequeued exactly once, in any order.
  *
- * <p>Operations: {@code enqueue} with an element (any value but null); {@code dequeue}, {@code ok} with the element, or with null for
- * <em>empty</em> (a {@code fail} with the error {@code "empty"} says the same); {@code drain}, {@code ok} with the list of what was taken until
- * the queue was empty (null for nothing). Unless the elements are lists, a {@code dequeue} may return a list: a batch.
- * Each key is a queue of its own. Anomalies:
+ * <p>Operations: {@code enqueue} is invoked with a non-null element. {@code dequeue} returns an element, or null if the
+ * queue is empty; a {@code fail} with the error {@code "empty"} means the same. Unless the elements themselves are
+ * lists, a {@code dequeue} may return a batch as a list. {@code drain} empties the queue and returns the list of
+ * removed elements, or null if there were none. Each key is a separate queue. Anomalies:
  * <ul>
- *   <li>{@code lost}: enqueued {@code ok} before the last observation of an empty queue began, and never dequeued;
- *   <li>{@code duplicated}: dequeued more often than anybody tried to enqueue it;
- *   <li>{@code unexpected}: dequeued before anybody had tried to enqueue it, or though its enqueue failed.
+ *   <li>{@code lost}: acknowledged before the last operation that found the queue empty was invoked, but not dequeued;
+ *   <li>{@code duplicated}: dequeued more often than it was enqueued, counting indeterminate enqueues;
+ *   <li>{@code unexpected}: dequeued before its enqueue was invoked, or although its enqueue failed.
  * </ul>
  *
- * <p>Unknown outcomes: an {@code info} enqueue may come out or not. Each {@code info} dequeue may have taken one element out of everybody's
- * sight, an {@code info} drain any number: as many missing elements are {@code unknown}, not lost. A queue that was never seen empty has lost
- * nothing for sure, and the verdict is {@code unknown} while elements are missing. One pass; ignores the budget.
+ * <p>An indeterminate enqueue may or may not have taken effect. An indeterminate dequeue may have removed one element,
+ * and an indeterminate drain or batch any number, so that many missing elements are not reported as lost. If elements
+ * are missing but none is provably lost, for example because the queue was never found empty, the verdict is
+ * {@code unknown}. Runs in one pass and ignores the budget.
  */
 public final class TotalQueue implements Checker {
     private static final String NAME = "total-queue";
@@ -37,15 +40,15 @@ public final class TotalQueue implements Checker {
 
     private final List<Object> initial;
 
-    /** A checker for queues that begin empty. */
+    /** Creates a checker for initially empty queues. */
     public TotalQueue() {
         this(List.of());
     }
 
     /**
-     * A checker.
+     * Creates a checker.
      *
-     * @param initial what was in every queue before the first enqueue
+     * @param initial the initial elements of every queue
      */
     public TotalQueue(List<Object> initial) {
         this.initial = List.copyOf(initial);
@@ -80,19 +83,21 @@ public final class TotalQueue implements Checker {
         details.put("unexpected", findings.count("unexpected"));
         details.put("missing", totals.missing);
         return findings.result(
-                details, nothing(totals), "all " + totals.acknowledged + " acknowledged elements came out, none twice");
+                details,
+                nothing(totals),
+                Amounts.count(totals.acknowledged, "acknowledged element") + ", none lost or duplicated");
     }
 
     private static @Nullable String nothing(Totals totals) {
         if (totals.missing > 0) {
-            return totals.missing
-                    + " acknowledged elements did not come out, but an unknown dequeue may have taken them, or they may still be in the"
-                    + " queue; drain it at the end";
+            return "no dequeue returned " + Amounts.count(totals.missing, "acknowledged element")
+                    + ", which may still be in the queue or have been removed by an indeterminate dequeue;"
+                    + " drain the queue at the end";
         }
         return totals.dequeued == 0 ? "nothing was dequeued" : null;
     }
 
-    /** Sums over all queues. */
+    /** The counts over all queues. */
     static final class Totals {
         long attempted;
         long acknowledged;
@@ -102,7 +107,7 @@ public final class TotalQueue implements Checker {
         long missing;
     }
 
-    /** What went into one queue and what came out. Not thread-safe. */
+    /** Tracks the enqueues and dequeues of one queue. Not thread-safe. */
     static final class Account {
         private final History history;
         private final Findings findings;
@@ -121,9 +126,9 @@ public final class TotalQueue implements Checker {
             initial.forEach(element -> entries.computeIfAbsent(element, value -> new Entry()).initially++);
         }
 
-        /** One element: positions of its enqueues that may have taken effect and of the operations that took it out. */
+        /** The history indices of one element's non-failed enqueues and of the operations that dequeued it. */
         private static final class Entry {
-            /** How often it was in the queue before the first enqueue. */
+            /** The number of copies in the initial queue. */
             int initially;
 
             final List<Integer> enqueued = new ArrayList<>(1);
@@ -136,7 +141,7 @@ public final class TotalQueue implements Checker {
                 case "dequeue" -> dequeue(position, operation);
                 case "drain" -> drain(position, operation);
                 default -> {
-                    // not an operation of a queue
+                    // Not a queue operation.
                 }
             }
         }
@@ -146,7 +151,7 @@ public final class TotalQueue implements Checker {
                 return;
             }
             if (operation.value() == null) {
-                findings.undecidable(operation, "an enqueue needs an element");
+                findings.undecidable(operation, "an enqueue requires a non-null element");
                 return;
             }
             listElements |= operation.value() instanceof List<?>;
@@ -195,7 +200,7 @@ public final class TotalQueue implements Checker {
             if (operation.value() instanceof List<?> taken) {
                 taken.forEach(element -> out(element, position));
             } else if (operation.value() != null) {
-                findings.undecidable(operation, "a drain needs the list of what it took");
+                findings.undecidable(operation, "a drain must return the list of removed elements");
                 return;
             }
             emptySeen(position);
@@ -211,8 +216,9 @@ public final class TotalQueue implements Checker {
             if (element == null || entry == null) {
                 findings.add(
                         "unexpected",
-                        "process " + history.get(position).process() + " dequeued " + Literal.of(element)
-                                + ", which no client enqueued, or whose enqueue failed",
+                        "Unexpected element: " + OperationLabel.of(history.get(position)) + " returned "
+                                + Literal.of(element)
+                                + ", which no client had tried to enqueue, or whose enqueue failed",
                         List.of(history.get(history.pairOf(position)), history.get(position)),
                         Map.of("element", String.valueOf(element)));
                 return;
@@ -220,7 +226,7 @@ public final class TotalQueue implements Checker {
             entry.dequeued.add(position);
         }
 
-        /** Compares in and out, once all operations were taken. */
+        /** Compares enqueues with dequeues. Call once, after the last operation. */
         void settle(Totals totals) {
             totals.dequeued += dequeued;
             unknownDrain |= batches && unknownTakers > 0; // An indeterminate batch may hold any number of elements.
@@ -242,17 +248,16 @@ public final class TotalQueue implements Checker {
                 for (long i = came; i < acknowledged; i++) {
                     totals.missing++;
                     if (lostForSure(entry)) {
-                        losses.add(() -> lost(element, entry));
+                        losses.add(() -> lost(element, entry, acknowledged));
                     }
                 }
             });
-            // Any one of the missing may be what an unknown dequeue took, so that many are given the benefit of the
-            // doubt.
+            // Each indeterminate dequeue may have removed one missing element, so report only the excess.
             long doubtful = unknownDrain ? losses.size() : Math.min(unknownTakers, losses.size());
             losses.subList((int) doubtful, losses.size()).forEach(Runnable::run);
         }
 
-        /** Whether every acknowledged enqueue had completed before the last operation that found the queue empty began. */
+        /** Returns whether all acknowledged enqueues completed before the last empty observation was invoked. */
         private boolean lostForSure(Entry entry) {
             return emptySeenFrom != History.NONE
                     && entry.enqueued.stream()
@@ -264,22 +269,31 @@ public final class TotalQueue implements Checker {
             int attempted = entry.initially + entry.enqueued.size();
             findings.add(
                     "duplicated",
-                    "element " + Literal.of(element) + " was dequeued " + entry.dequeued.size() + " times, but "
-                            + (entry.initially > 0 ? "in the queue" : "enqueued") + " at most " + attempted
-                            + (attempted == 1 ? " time" : " times"),
+                    "Duplicate element: " + Literal.of(element) + " was dequeued "
+                            + Amounts.count(entry.dequeued.size(), "time") + ", but enqueued at most "
+                            + Amounts.count(attempted, "time") + initialNote(entry),
                     operations(entry),
                     Map.of("element", element));
         }
 
-        private void lost(Object element, Entry entry) {
+        private static String initialNote(Entry entry) {
+            return entry.initially > 0 ? " (counting the initial queue)" : "";
+        }
+
+        private void lost(Object element, Entry entry, long acknowledged) {
             List<Operation> shown = new ArrayList<>(operations(entry));
             shown.add(history.get(emptySeenFrom));
             shown.add(history.get(history.pairOf(emptySeenFrom)));
             findings.add(
                     "lost",
-                    "element " + Literal.of(element) + " was " + (entry.initially > 0 ? "in the queue" : "enqueued")
-                            + " and never came out, though process "
-                            + history.get(emptySeenFrom).process() + " found the queue empty later",
+                    "Lost element: " + Literal.of(element) + " was enqueued " + Amounts.count(acknowledged, "time")
+                            + initialNote(entry)
+                            + " but returned " + Amounts.count(entry.dequeued.size(), "time") + ", although a later "
+                            + OperationLabel.of(history.get(history.pairOf(emptySeenFrom))) + " left the queue empty"
+                            + (unknownTakers == 0
+                                    ? ""
+                                    : "; more elements are missing than "
+                                            + Amounts.count(unknownTakers, "indeterminate dequeue") + " can explain"),
                     shown,
                     Map.of("element", element));
         }

@@ -1,6 +1,7 @@
 package io.schism.checkers.set;
 
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -12,7 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the elements of one set through its operations. Finds what one read alone can show: duplicates and the unexpected. Not thread-safe. */
+/**
+ * Tracks the elements of one set across its operations, and reports the anomalies that a single read reveals: duplicate
+ * and unexpected elements. Not thread-safe.
+ */
 final class ElementTracker {
     private final History history;
     private final Findings findings;
@@ -22,7 +26,7 @@ final class ElementTracker {
     private int[] seenIn = new int[64];
     private int reads;
 
-    /** {@code initial} is what the set held before the first add. */
+    /** Creates a tracker for a set with the given initial elements. */
     ElementTracker(History history, Set<Object> initial, boolean repeats, Findings findings) {
         this.repeats = repeats;
         this.history = history;
@@ -66,17 +70,16 @@ final class ElementTracker {
     private void begin(int position, Operation add) {
         int completion = history.pairOf(position);
         if (completion != History.NONE && history.get(completion).type() == Operation.Type.FAIL) {
-            return; // it never took effect, so a read that holds it is unexpected
+            return; // The add failed, so reading its element is unexpected.
         }
         Object value = add.value();
         if (value == null) {
-            findings.undecidable(add, "an add needs an element");
+            findings.undecidable(add, "an add requires a non-null element");
             return;
         }
         if (places.putIfAbsent(value, elements.size()) != null) {
             if (!repeats) {
-                findings.unfit(
-                        add, "element " + Literal.of(value) + " is added for a second time; add each element once");
+                findings.unfit(add, "element " + Literal.of(value) + " is added twice; add each element once");
             }
             return;
         }
@@ -85,7 +88,7 @@ final class ElementTracker {
 
     private void read(int position, Operation read) {
         if (read.value() != null && !(read.value() instanceof List<?>)) {
-            findings.unfit(read, "a read of a set needs the list of its elements");
+            findings.unfit(read, "a set read must return a list of elements");
             return;
         }
         List<?> list = read.value() instanceof List<?> elements ? elements : List.of();
@@ -116,8 +119,8 @@ final class ElementTracker {
         String element = String.valueOf(value);
         findings.add(
                 "unexpected",
-                "process " + read.process() + " read element " + Literal.of(value)
-                        + ", which no client added, or whose add failed",
+                "Unexpected element: " + OperationLabel.of(read) + " returned " + Literal.of(value)
+                        + ", which no client had tried to add, or whose add failed",
                 List.of(history.get(invocation), ShortRead.of(read, value)),
                 Map.of("element", element));
     }
@@ -125,23 +128,23 @@ final class ElementTracker {
     private void duplicated(Object value, int invocation, Operation read) {
         findings.add(
                 "duplicated",
-                "process " + read.process() + " read element " + Literal.of(value) + " more than once in one read",
+                "Duplicate element: " + OperationLabel.of(read) + " returned " + Literal.of(value) + " more than once",
                 List.of(history.get(invocation), ShortRead.of(read, value)),
                 Map.of("element", value));
     }
 
-    /** What is known of one element; places are positions in the history, {@link History#NONE} for never. Not thread-safe. */
+    /** The observations of one element, as history indices or {@link History#NONE}. Not thread-safe. */
     static final class Element {
         final Object value;
-        /** Position of the invocation of its add; {@link History#NONE} for one that was there from the start. */
+        /** The invocation of the add; {@link History#NONE} for an initial element. */
         final int added;
-        /** Position of the {@code ok} add or the first completed read that saw it, whichever is first; not used for one that was there from the start. */
+        /** The first completion of an add or read that confirmed the element; unused for an initial element. */
         int known = History.NONE;
-        /** Completion of the read that saw it and completed last. */
+        /** The latest completion of a read that returned the element. */
         int lastPresent = History.NONE;
-        /** Completion of the read that missed it and began last. */
+        /** The completion of the last-invoked read that missed the element. */
         int lastAbsent = History.NONE;
-        /** Invocation of that read. */
+        /** The invocation of the {@link #lastAbsent} read. */
         int lastAbsentBegan = History.NONE;
 
         Element(Object value, int added) {
@@ -149,7 +152,7 @@ final class ElementTracker {
             this.added = added;
         }
 
-        /** Whether it was there before the first add. */
+        /** Returns whether the element was in the initial set. */
         boolean initial() {
             return added == History.NONE;
         }
@@ -172,7 +175,7 @@ final class ElementTracker {
             }
         }
 
-        /** Whether a read that began when the element was known missed it. */
+        /** Returns whether a read missed the element although it was invoked after the element was known. */
         boolean missed() {
             return (initial() || known != History.NONE) && lastAbsentBegan > known;
         }

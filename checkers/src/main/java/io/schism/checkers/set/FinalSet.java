@@ -2,10 +2,12 @@ package io.schism.checkers.set;
 
 import static java.util.Objects.requireNonNull;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -18,13 +20,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was added is there at the end: judges the last {@code ok} read of a set alone. {@link SetFull} judges every read.
+ * Checks that the last {@code ok} read of a set contains every acknowledged element. {@link SetFull} checks every read.
  *
- * <p>Operations: {@code add} with an element (any value but null); {@code read}, {@code ok} with the list of all elements, or
- * null for none, as a set reads that nobody has touched. Each key is a set of its own. Anomalies: {@code duplicated} (twice in the last read), {@code lost} (the {@code ok} add completed before the last read began,
- * which lacks the element) and
- * {@code unexpected} (nobody tried to add the element before the read ended, or the add failed). An {@code info} add may be there or not; an
- * add that was under way during the last read proves nothing. One pass; ignores the time budget.
+ * <p>Operations: {@code add} is invoked with a non-null element. {@code read} returns the list of all elements, or null
+ * for an empty set. Each key is a separate set.
+ *
+ * <p>Anomalies: {@code duplicated} (the final read contains an element twice), {@code lost} (it lacks an element that
+ * was acknowledged before it was invoked) and {@code unexpected} (it contains an element whose add failed or had not
+ * been invoked). Indeterminate adds and adds concurrent with the final read may be present or absent. Runs in linear
+ * time and ignores the time budget.
  */
 public final class FinalSet implements Checker {
     private static final String NAME = "set";
@@ -32,15 +36,15 @@ public final class FinalSet implements Checker {
 
     private final Set<Object> initial;
 
-    /** A checker for sets that begin empty. */
+    /** Creates a checker for initially empty sets. */
     public FinalSet() {
         this(Set.of());
     }
 
     /**
-     * A checker.
+     * Creates a checker.
      *
-     * @param initial what every set held before the first add
+     * @param initial the initial elements of every set
      */
     public FinalSet(Set<Object> initial) {
         this.initial = Set.copyOf(initial);
@@ -66,7 +70,7 @@ public final class FinalSet implements Checker {
             Operation read = history.get(position);
             boolean fits = read.value() == null || read.value() instanceof List<?>;
             if (!fits) {
-                findings.unfit(read, "a read of a set needs the list of its elements");
+                findings.unfit(read, "a set read must return a list of elements");
             }
             return !fits;
         });
@@ -83,9 +87,10 @@ public final class FinalSet implements Checker {
         return findings.result(
                 tally.details(),
                 lastReads.isEmpty()
-                        ? "the set was never read"
-                        : tally.acknowledged == 0 ? "nothing was added for certain" : null,
-                "the last read holds all " + tally.acknowledged + " acknowledged elements and nothing else");
+                        ? "no read of the set succeeded"
+                        : tally.acknowledged == 0 ? "no acknowledged add precedes a successful read of its set" : null,
+                Amounts.count(tally.acknowledged, "acknowledged add")
+                        + "; no lost, duplicate or unexpected element in the final read");
     }
 
     /** Compares adds with the last read of their key. */
@@ -113,7 +118,7 @@ public final class FinalSet implements Checker {
             return history.get(position).value() instanceof List<?> list ? list : List.of();
         }
 
-        /** What was there before must be there still. */
+        /** Reports initial elements that are missing from the final read. */
         void initial() {
             read.forEach((key, elements) -> {
                 explained.computeIfAbsent(key, any -> new HashSet<>()).addAll(initial);
@@ -121,8 +126,8 @@ public final class FinalSet implements Checker {
                     if (!elements.contains(element)) {
                         findings.add(
                                 "lost",
-                                "element " + Literal.of(element)
-                                        + " was there from the start, but the last read does not hold it",
+                                "Lost element: " + finalRead(requireNonNull(lastReads.get(key))) + " did not return "
+                                        + Literal.of(element) + ", although it was in the initial set",
                                 List.of(reads(requireNonNull(lastReads.get(key)), element)),
                                 details(element));
                     }
@@ -134,7 +139,7 @@ public final class FinalSet implements Checker {
             attempted++;
             Object element = add.value();
             if (element == null) {
-                findings.undecidable(add, "an add needs an element");
+                findings.undecidable(add, "an add requires a non-null element");
                 return;
             }
             Operation completion =
@@ -163,8 +168,8 @@ public final class FinalSet implements Checker {
             }
             findings.add(
                     "lost",
-                    "element " + Literal.of(element) + " was added by process " + add.process()
-                            + ", but the last read, which began after that, does not hold it",
+                    "Lost element: " + finalRead(lastRead) + " did not return " + Literal.of(element) + ", although "
+                            + OperationLabel.of(completion) + " had already acknowledged it",
                     List.of(add, completion, reads(lastRead, element)[0], reads(lastRead, element)[1]),
                     details(element));
         }
@@ -176,7 +181,8 @@ public final class FinalSet implements Checker {
                     if (!seen.add(element)) {
                         findings.add(
                                 "duplicated",
-                                "the last read holds element " + Literal.of(element) + " more than once",
+                                "Duplicate element: " + finalRead(position) + " returned " + Literal.of(element)
+                                        + " more than once",
                                 List.of(reads(position, element)),
                                 details(element));
                     }
@@ -192,13 +198,17 @@ public final class FinalSet implements Checker {
                             || !explained.getOrDefault(key, Set.of()).contains(element)) {
                         findings.add(
                                 "unexpected",
-                                "the last read holds element " + Literal.of(element)
-                                        + ", which no client added, or whose add failed",
+                                "Unexpected element: " + finalRead(position) + " returned " + Literal.of(element)
+                                        + ", which no client had tried to add, or whose add failed",
                                 List.of(reads(position, element)),
                                 details(element));
                     }
                 }
             });
+        }
+
+        private String finalRead(int position) {
+            return "final " + OperationLabel.of(history.get(position));
         }
 
         private Operation[] reads(int position, @Nullable Object element) {

@@ -1,9 +1,11 @@
 package io.schism.checkers.set;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
 import io.schism.checkers.Findings;
+import io.schism.checkers.OperationLabel;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Literal;
 import io.schism.checkers.history.Operation;
@@ -18,21 +20,22 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was added is there, at every read: follows each element of a set through all {@code ok} reads.
+ * Tracks each element of a set across all {@code ok} reads, and checks that no element is lost.
  *
- * <p>Operations: {@code add} with an element (any value but null), each added once unless {@link #withRepeats} allows it; {@code read}, {@code ok}
- * with the list of all elements, or null for none, as a set reads that nobody has touched. Each key is a set of its own. An element is <em>known</em> from the moment its add completed {@code ok} or a read that saw it
- * completed. Anomalies:
+ * <p>Operations: {@code add} is invoked with a non-null element, which must be unique unless {@link #withRepeats} is
+ * used. {@code read} returns the list of all elements, or null for an empty set. Each key is a separate set. An element
+ * is <em>known</em> once its add, or a read that returned it, has completed {@code ok}. Anomalies:
  * <ul>
- *   <li>{@code lost}: known, and missing in a read that began after that and after the end of the last read which saw it;
- *   <li>{@code stale}: known, missing in a read that began after that, but seen again; a violation only where the set must be linearizable;
- *   <li>{@code duplicated}: twice in one read;
- *   <li>{@code unexpected}: read, but nobody had tried to add it by then, or the add failed.
+ *   <li>{@code lost}: missing from a read invoked after it was known and after all reads that returned it completed;
+ *   <li>{@code stale}: missing from a read invoked after it was known, but not lost; a violation only if the set must
+ *       be linearizable;
+ *   <li>{@code duplicated}: returned twice by one read;
+ *   <li>{@code unexpected}: returned before its add was invoked, or although its add failed.
  * </ul>
  *
- * <p>An {@code info} add may appear at any time or never. Elements that no read could have missed are {@code neverRead}. The latencies (of
- * staleness, from known to the last read that missed the element; of loss, from known to the last read that saw it) are in
- * milliseconds. Time is that of the reads themselves, elements × reads; ignores the time budget.
+ * <p>An indeterminate add may take effect at any time, or never. Elements that are neither read nor lost count as
+ * {@code neverRead}. Latencies are in milliseconds, from when an element became known to the last read that missed it
+ * (stable latency) or returned it (lost latency). Takes O(elements × reads) time and ignores the time budget.
  */
 public final class SetFull implements Checker {
     private static final String NAME = "set-full";
@@ -44,7 +47,7 @@ public final class SetFull implements Checker {
     private final boolean repeats;
 
     /**
-     * A checker for sets that begin empty.
+     * Creates a checker for initially empty sets.
      *
      * @param linearizable whether a stale read is a violation
      */
@@ -53,10 +56,10 @@ public final class SetFull implements Checker {
     }
 
     /**
-     * A checker.
+     * Creates a checker.
      *
      * @param linearizable whether a stale read is a violation
-     * @param initial what every set held before the first add
+     * @param initial the initial elements of every set
      */
     public SetFull(boolean linearizable, Set<Object> initial) {
         this(linearizable, initial, false);
@@ -68,7 +71,10 @@ public final class SetFull implements Checker {
         this.repeats = repeats;
     }
 
-    /** The same for histories that add elements again; each is followed from its first addition, and a set still has it once. */
+    /**
+     * Returns a checker that allows adding an element repeatedly. The element is tracked from its first add, and a read
+     * must still return it at most once.
+     */
     public SetFull withRepeats() {
         return new SetFull(linearizable, initial, true);
     }
@@ -95,16 +101,18 @@ public final class SetFull implements Checker {
         trackers.values().forEach(tracker -> tracker.elements().forEach(outcomes::judge));
         boolean anyRead = trackers.values().stream().anyMatch(ElementTracker::anyRead);
         String nothing = !anyRead
-                ? "the set was never read"
-                : outcomes.stable() == 0 ? "no read saw an element that was added" : null;
+                ? "no read of the set succeeded"
+                : outcomes.stable() == 0 ? "no read returned an added element" : null;
         return findings.result(
                 outcomes.details(),
                 nothing,
-                "all " + outcomes.stable() + " elements that were read stayed"
-                        + (outcomes.stale() == 0 ? "" : "; " + outcomes.stale() + " were missing for a while"));
+                Amounts.count(outcomes.stable(), "stable element") + ", none lost"
+                        + (outcomes.stale() == 0
+                                ? ""
+                                : "; stale reads missed " + Amounts.count(outcomes.stale(), "element")));
     }
 
-    /** What became of each element, with latencies. Not thread-safe. */
+    /** Classifies elements as stable, stale, lost or never read, and collects their latencies. Not thread-safe. */
     static final class Outcomes {
         private static final double NANOS = 1e6;
 
@@ -158,10 +166,7 @@ public final class SetFull implements Checker {
             lostLatencies.add(latency);
             findings.add(
                     "lost",
-                    "element " + Literal.of(element.value) + " was " + howKnown(element) + ", but process "
-                            + history.get(element.lastAbsent).process()
-                            + ", which began to read after that, did not find it"
-                            + (seen ? ", and no later read found it" : ""),
+                    "Lost element: " + describeMiss(element) + (seen ? "; no later read returned it" : ""),
                     evidence(element),
                     details(element, latency));
         }
@@ -170,9 +175,7 @@ public final class SetFull implements Checker {
             double latency = latency(element.known, element.lastAbsentBegan);
             findings.add(
                     "stale",
-                    "element " + Literal.of(element.value) + " was " + howKnown(element) + ", but process "
-                            + history.get(element.lastAbsent).process()
-                            + ", which began to read after that, did not find it, though it was there later",
+                    "Stale read: " + describeMiss(element) + "; a concurrent or later read returned it",
                     evidence(element),
                     details(element, latency));
         }
@@ -185,14 +188,18 @@ public final class SetFull implements Checker {
             return details;
         }
 
+        private String describeMiss(Element element) {
+            return OperationLabel.of(history.get(element.lastAbsent)) + " did not return " + Literal.of(element.value)
+                    + ", although " + howKnown(element);
+        }
+
         private String howKnown(Element element) {
             if (element.initial()) {
-                return "there from the start";
+                return "it was in the initial set";
             }
             Operation known = history.get(element.known);
-            return known.f().equals("add")
-                    ? "added by process " + known.process()
-                    : "seen by process " + known.process() + " in its read";
+            return OperationLabel.of(known) + " had already "
+                    + (known.f().equals("add") ? "acknowledged it" : "returned it");
         }
 
         private List<Operation> evidence(Element element) {
@@ -211,7 +218,7 @@ public final class SetFull implements Checker {
             return operation.f().equals("read") ? ShortRead.of(operation, element.value) : operation;
         }
 
-        /** Milliseconds between two positions; 0 where the history has no times. */
+        /** Returns the milliseconds between two history indices, or 0 if the history has no timestamps. */
         private double latency(int from, int to) {
             long since = from == History.NONE ? 0 : history.get(from).time();
             return Math.max(0, history.get(to).time() - since) / NANOS;

@@ -8,15 +8,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read of many elements as evidence shows it. Its value is how many {@code elements} it had, and the one that matters: {@code with} it or {@code
- * without} it, and how many {@code times} if it was there more than once. An empty list would look like an empty set.
+ * Abbreviates a large set read for evidence. The value becomes a map with the number of {@code elements}, the relevant
+ * element under {@code with} or {@code without}, and {@code times} if that element is duplicated. A filtered list would
+ * be mistaken for the whole set.
  */
 public final class ShortRead {
     private static final int LONGEST = 8;
 
     private ShortRead() {}
 
-    /** The read itself when its list is short. */
+    /** Returns the abbreviated read, or the read itself if its list is short. */
     public static Operation of(Operation read, @Nullable Object element) {
         if (!(read.value() instanceof List<?> list) || list.size() <= LONGEST) {
             return read;

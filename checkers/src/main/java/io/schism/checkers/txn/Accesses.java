@@ -15,7 +15,9 @@ final class Accesses {
     final int keys;
     /** Transaction {@code t} wrote the versions from {@code firstWrite[t]} to {@code firstWrite[t + 1] - 1}. */
     final int[] firstWrite;
-    /** The same for its reads, in program order. */
+    /**
+     * Transaction {@code t} has the reads from {@code firstRead[t]} to {@code firstRead[t + 1] - 1}, in program order.
+     */
     final int[] firstRead;
 
     private final IntList key = new IntList(64);

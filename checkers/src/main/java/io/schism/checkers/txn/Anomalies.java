@@ -19,17 +19,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Anomalies as they are found, and the result that follows from them. All are counted, the first few of each kind are shown. Not thread-safe.
+ * Collects anomalies and derives the check result. Counts every occurrence and keeps evidence for the first few of each
+ * type. Not thread-safe.
  */
 final class Anomalies {
-    /** Nothing could be inferred from the history. */
+    /** Pseudo-anomaly: the history has no dependencies or no reads to check. */
     static final String EMPTY = "empty-transaction-graph";
-    /** A class of cycle could neither be found nor excluded. */
+    /** Pseudo-anomaly: the search for a class of cycles reached its step limit. */
     static final String TIMEOUT = "cycle-search-timeout";
 
-    /** How many cases of each anomaly are explained and drawn; all are counted. */
+    /** The number of occurrences per anomaly that get evidence. */
     private static final int SHOWN = 3;
-    /** How many edges the search for one class of cycle in one component may follow before it gives up. */
+    /** The maximum number of edges to follow when searching one component for one class of cycles. */
     private static final long SEARCH_STEPS = 50_000_000;
 
     private static final Set<String> UNDECIDED = Set.of(EMPTY, TIMEOUT);
@@ -45,7 +46,7 @@ final class Anomalies {
         this.options = options;
     }
 
-    /** Counts a case; the evidence is made only if it will be shown. */
+    /** Counts an occurrence. The supplier is called only if its evidence is reported. */
     void add(String anomaly, Supplier<Evidence> evidence) {
         int count = counts.merge(anomaly, 1, Integer::sum);
         if (count <= SHOWN) {
@@ -54,13 +55,14 @@ final class Anomalies {
     }
 
     /**
-     * Infers the dependencies, looks for cycles in them and judges. Where the budget ends early, what was found by then still counts.
+     * Infers the dependencies, searches them for cycles and returns the result. Anomalies found before the budget is
+     * exhausted are still reported.
      *
-     * @param inference finds the dependencies, and the anomalies that are no cycles
-     * @param edges where it puts the dependencies
-     * @param explainer says why there is a dependency
+     * @param inference adds the dependencies to {@code edges} and reports the non-cycle anomalies
+     * @param edges receives the dependencies
+     * @param explainer explains each dependency
      * @param search looks for a version order if the known dependencies show no violation
-     * @param figures further figures for the details, asked for in the end
+     * @param figures supplies additional entries for the details, after the check
      */
     CheckResult judge(
             Transcript transcript,
@@ -115,7 +117,13 @@ final class Anomalies {
         if (present.stream().noneMatch(options.forbidden()::contains)) {
             return CheckResult.unknown(checker, why);
         }
-        return result(transactions, present, 0, 0, Map.of("incompleteReason", why), "; not looked at further: " + why);
+        return result(
+                transactions,
+                present,
+                0,
+                0,
+                Map.of("incompleteReason", why),
+                " (the check stopped early: " + why + ")");
     }
 
     private CheckResult result(
@@ -152,9 +160,9 @@ final class Anomalies {
                 .flatMap(anomaly -> shown.getOrDefault(anomaly, List.of()).stream())
                 .map(Supplier::get)
                 .toList();
-        // The names of anomalies say little to most readers, so the first case follows in words.
+        // Anomaly names alone are hard to interpret, so append the first example.
         String first = evidence.isEmpty() ? "" : ": " + evidence.get(0).contradiction();
-        String reason = reason(verdict, broken, reported, boundary) + remark + first;
+        String reason = reason(verdict, broken, reported, boundary) + first + remark;
         return new CheckResult(checker, verdict, reason, details, evidence, List.of());
     }
 
@@ -181,11 +189,12 @@ final class Anomalies {
             case VALID -> "no forbidden anomaly was found";
             case UNKNOWN ->
                 reported.contains(EMPTY)
-                        ? "no transaction could be related to another, so nothing was checked; a longer history with reads is needed"
-                        : "a search for cycles took too many steps and was given up; check a shorter history";
+                        ? "nothing was checked because the history has no dependencies or no successful reads;"
+                                + " a longer history with reads is needed"
+                        : "the cycle search exceeded its step limit; check a shorter history";
             case INVALID ->
                 String.join(", ", broken)
-                        + (boundary.not().isEmpty() ? "" : "; not " + String.join(", not ", boundary.not()));
+                        + (boundary.not().isEmpty() ? "" : " (violates " + String.join(", ", boundary.not()) + ")");
         };
     }
 }

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes evidence of anomalies: the argument in sentences, the operations that still show it, and a drawing. */
+/** Builds the evidence for an anomaly: an explanation, the operations that reproduce it, and a diagram. */
 final class AnomalyEvidence {
-    /** A longer cycle is shown without its middle. */
+    /** The maximum number of transactions to list. The middle of a longer cycle is omitted. */
     private static final int MOST_TOLD = 24;
 
     private final Transcript transcript;
@@ -26,11 +26,11 @@ final class AnomalyEvidence {
     }
 
     /**
-     * An anomaly that is no cycle.
+     * Builds the evidence for a non-cycle anomaly.
      *
-     * @param sentence the contradiction; transactions are called T1, T2, … in the order given
-     * @param arrows what to draw between them
-     * @param some the transactions
+     * @param sentence describes the violation, naming the transactions T1, T2, … in the given order
+     * @param arrows the edges to draw
+     * @param some the transactions involved
      */
     Evidence plain(
             String anomaly,
@@ -48,7 +48,7 @@ final class AnomalyEvidence {
                 CycleDrawing.of(anomaly, boxes(some), arrows));
     }
 
-    /** A cycle, with the transactions that show the order of versions. */
+    /** Builds the evidence for a cycle, including the transactions that establish the version order. */
     Evidence cycle(DependencyCycle cycle, Explainer explainer) {
         int[] round = cycle.transactions();
         List<String> clauses = new ArrayList<>();
@@ -76,15 +76,15 @@ final class AnomalyEvidence {
         StringBuilder explanation = new StringBuilder(let(round)).append("Then:\n");
         for (int i = 0; i < size; i++) {
             if (told(i, size)) {
-                explanation.append(i == size - 1 ? "  Yet " : "  ").append(clauses.get(i));
-                explanation.append(i == size - 1 ? ": no order of them can be right.\n" : ".\n");
+                explanation.append(i == size - 1 ? "  However, " : "  ").append(clauses.get(i));
+                explanation.append(i == size - 1 ? ". This closes the cycle.\n" : ".\n");
             } else if (told(i - 1, size)) {
-                explanation.append("  … and so on, each before the next …\n");
+                explanation.append("  … (steps omitted) …\n");
             }
         }
         int[] witnesses = involved.build().distinct().skip(size).toArray();
         if (witnesses.length > 0) {
-            explanation.append("The order of versions is known from:\n");
+            explanation.append("The version order is inferred from:\n");
             for (int witness : witnesses) {
                 explanation.append("  ").append(transcript.describe(witness)).append('\n');
             }
@@ -104,11 +104,11 @@ final class AnomalyEvidence {
                 CycleDrawing.of(cycle.anomaly(), boxes(round), arrows));
     }
 
-    /** The facts alone: that they form a circle is seen from the first and the last. */
+    /** Summarizes a cycle in one line, with at most three of its dependencies. */
     private static String contradiction(List<String> facts) {
         int size = facts.size();
         return size > 3
-                ? String.join("; ", facts.subList(0, 3)) + "; and so on, in a circle"
+                ? String.join("; ", facts.subList(0, 3)) + "; and so on, in a cycle of " + size + " transactions"
                 : String.join("; ", facts.subList(0, size - 1)) + "; yet " + facts.get(size - 1);
     }
 
@@ -141,7 +141,7 @@ final class AnomalyEvidence {
         return boxes;
     }
 
-    /** TransactionTable as people read them. */
+    /** Formats the transactions of a {@link TransactionTable} for evidence. */
     static final class Transcript {
         private static final int LONGEST_LIST = 12;
 
@@ -151,7 +151,9 @@ final class AnomalyEvidence {
             this.transactions = transactions;
         }
 
-        /** The value of a transaction as it was recorded: of its completion, or of its invocation where that says nothing. */
+        /**
+         * Returns the recorded value of a transaction's completion, or of its invocation if the completion has none.
+         */
         List<?> value(int transaction) {
             History history = transactions.history();
             int completion = transactions.completion()[transaction];
@@ -163,13 +165,13 @@ final class AnomalyEvidence {
             return value instanceof List<?> list ? list : List.of();
         }
 
-        /** The value that a micro-operation read or wrote. */
+        /** Returns the value that a micro-operation read or wrote. */
         @Nullable Object valueOf(int mop) {
             int transaction = transactions.owner()[mop];
             return ((List<?>) value(transaction).get(mop - transactions.first()[transaction])).get(2);
         }
 
-        /** Who ran it and when: {@code process 3, operations 10 and 14}. */
+        /** Identifies a transaction by process and history indices: {@code process 3, operations 10 and 14}. */
         String where(int transaction) {
             History history = transactions.history();
             int completion = transactions.completion()[transaction];
@@ -185,7 +187,7 @@ final class AnomalyEvidence {
             return process + ", operations " + invoked + " and " + completed.index() + outcome;
         }
 
-        /** Indices of the invocations. */
+        /** Returns the history indices of the transactions' invocations. */
         List<Long> invocations(int... some) {
             return IntStream.of(some)
                     .mapToObj(transaction -> transactions
@@ -195,7 +197,7 @@ final class AnomalyEvidence {
                     .toList();
         }
 
-        /** Index of the last operation of these transactions. */
+        /** Returns the highest history index among the operations of these transactions. */
         long end(int... some) {
             return IntStream.of(some)
                     .map(transaction -> Math.max(
@@ -205,7 +207,7 @@ final class AnomalyEvidence {
                     .orElse(-1);
         }
 
-        /** Each micro-operation in short: {@code r 5 [1 2]}, {@code append 6 3}. */
+        /** Formats each micro-operation: {@code r 5 [1 2]}, {@code append 6 3}. */
         List<String> microOperations(int transaction) {
             List<String> texts = new ArrayList<>();
             for (Object mop : value(transaction)) {
@@ -215,12 +217,12 @@ final class AnomalyEvidence {
             return texts;
         }
 
-        /** A line about a transaction. */
+        /** Describes a transaction in one line. */
         String describe(int transaction) {
             return where(transaction) + ": " + String.join(", ", microOperations(transaction));
         }
 
-        /** A value in short; the middle of a long list is left out. */
+        /** Formats a value, omitting the middle of a long list. */
         static String text(@Nullable Object value) {
             if (!(value instanceof List<?> list)) {
                 return Literal.of(value);
@@ -238,7 +240,7 @@ final class AnomalyEvidence {
             return text.append(']').toString();
         }
 
-        /** Both halves of these transactions, in recorded order. */
+        /** Returns the invocations and completions of these transactions, in history order. */
         List<Operation> operations(int... some) {
             TreeSet<Integer> positions = new TreeSet<>();
             for (int transaction : some) {
@@ -255,25 +257,25 @@ final class AnomalyEvidence {
         }
     }
 
-    /** Says why one transaction came before another. */
+    /** Explains the edges of a dependency cycle. */
     interface Explainer {
-        /** A clause that follows "because": how it is known that the first came before the second. */
+        /** Returns the reason why {@code from} precedes {@code to}, as a clause that can follow "because". */
         String because(Edge step, String from, String to);
 
-        /** What it is about, for a drawing: {@code key 5}, or nothing. */
+        /** Returns the edge's label for a diagram, such as {@code key 5}; empty for process and real-time edges. */
         String about(Edge step);
 
-        /** TransactionTable without which that could not be known: those that show the order of versions. */
+        /** Returns the transactions that establish the version order on which this edge relies. */
         int[] witnesses(Edge step);
     }
 
-    /** Words for orders that do not come from data. */
+    /** Explains process and real-time edges. */
     static final class Orderings {
         private static final long SHORTEST_GAP = 50_000;
 
         private Orderings() {}
 
-        /** Why the first transaction of a step came before the second, by process or by real time. */
+        /** Returns the reason for a process or real-time edge, as a clause that can follow "because". */
         static String because(Edge step, TransactionTable transactions, String from, String to) {
             if (step.why() == Edge.Why.PROCESS) {
                 return "process " + transactions.process()[step.from()] + " ran " + from + " before " + to;

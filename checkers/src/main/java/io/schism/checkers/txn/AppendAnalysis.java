@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What lists tell about the order of their versions. A list shows all appends before the last one, in order, so the longest list that was
- * read of a key is the order of its versions; an append that is not in it came after all that are (K. Kingsbury, P. Alvaro, "Elle", VLDB 2020,
- * section 4.2). Appends of unknown outcome count: if they are in a list they took effect, and if not, nothing follows from them.
+ * Infers version orders and dependencies from list reads. A list contains all earlier appends in order, so the longest
+ * read of a key gives its version order, and an append that is missing from it follows all appends in it (K. Kingsbury,
+ * P. Alvaro, "Elle", VLDB 2020, section 4.2). An indeterminate append took effect if a read observed it; otherwise it
+ * implies nothing.
  */
 final class AppendAnalysis {
     private static final int UNSEEN = -1;
@@ -29,7 +30,7 @@ final class AppendAnalysis {
     private final BudgetMeter meter;
     private final IsolationOptions options;
 
-    /** For each key, the micro-operation that appended each element of the order; below 0 where no transaction did. */
+    /** Per key, the micro-operation that appended each version; negative if no transaction appended it. */
     private final int[][] orders;
 
     private final LongIndex appends = new LongIndex();
@@ -59,7 +60,7 @@ final class AppendAnalysis {
         this.orders = new int[transactions.codes().keyCount()][];
     }
 
-    /** Finds the edges and what is wrong beside cycles. */
+    /** Adds the dependency edges and reports the non-cycle anomalies. */
     void run() {
         for (AppendDialect.Misread misread : dialect.misreads()) {
             String anomaly = misread.future() ? "future-read" : "internal";
@@ -79,7 +80,7 @@ final class AppendAnalysis {
         }
     }
 
-    /** The order of a key's versions: for each the micro-operation that appended it, below 0 where no transaction did. */
+    /** Returns a key's version order as the appending micro-operations; negative where no transaction appended. */
     int[] order(int key) {
         return orders[key];
     }
@@ -121,14 +122,17 @@ final class AppendAnalysis {
         boolean odd = order(key, mops, from) || suspect;
         reads(key, mops, from, to);
         chain(key);
-        // Readers of the last known version did not see the appends that are in no list.
+        // Readers of the last observed version missed every unobserved append.
         edges.join(tailReaders, unseen, options.directEdges());
         if (odd) {
             scrutiny.scrutinize(orders[key], appends, mops, from, to);
         }
     }
 
-    /** Indexes appends by value, as places among the key's micro-operations, and marks those that their own transaction built upon. */
+    /**
+     * Maps each appended value to its offset among the key's micro-operations, and marks intermediate appends: those
+     * followed by another append of the same transaction.
+     */
     private void indexAppends(int key, int[] mops, int from, int to) {
         appends.begin(to - from);
         int before = UNSEEN;
@@ -143,7 +147,7 @@ final class AppendAnalysis {
                 throw new UnusableHistoryException("value " + Transcript.text(transcript.valueOf(mop))
                         + " was appended to key "
                         + Transcript.text(transactions.codes().keyOf(key))
-                        + " more than once; the inference needs every append to a key to be of a value of its own");
+                        + " more than once; appended values must be unique per key");
             }
             if (before != UNSEEN
                     && transactions.owner()[mops[before]] == transactions.owner()[mop]) {
@@ -153,7 +157,7 @@ final class AppendAnalysis {
         }
     }
 
-    /** Lays the order of versions down; true when there is something odd about it. */
+    /** Builds the key's version order. Returns true if it has an unwritten, duplicate or aborted element. */
     private boolean order(int key, int[] mops, int from) {
         int length = dialect.length(key);
         long[] longest = dialect.longest(key);
@@ -226,7 +230,10 @@ final class AppendAnalysis {
         lostUpdates(key);
     }
 
-    /** The place in the order of the version that was read, and the edge from its writer; {@link #UNSEEN} for the initial one. */
+    /**
+     * Adds the wr edge for a read and returns the index of its version in the version order: {@link #UNSEEN} for the
+     * initial version, and less than that for a version outside the order.
+     */
     private int version(int mop, int[] mops, int from) {
         long last = transactions.value()[mop];
         if (last == Codes.NIL) {
@@ -290,7 +297,7 @@ final class AppendAnalysis {
         }
     }
 
-    /** True when the later of two appends by one transaction was seen and the earlier one not before it. */
+    /** Returns whether the later of two appends by one transaction was observed without the earlier one before it. */
     private boolean turnedRound(int earlier, int later) {
         return place[later] != UNSEEN && (place[earlier] == UNSEEN || place[earlier] > place[later]);
     }
@@ -319,9 +326,9 @@ final class AppendAnalysis {
 
     private String state(int key, int version) {
         if (version < 0) {
-            return "unset";
+            return "empty";
         }
         int mop = orders[key][version];
-        return mop < 0 ? "in the same state" : "ending in " + Transcript.text(transcript.valueOf(mop));
+        return mop < 0 ? "ending in the same element" : "ending in " + Transcript.text(transcript.valueOf(mop));
     }
 }

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists that grow. While the history is read it keeps the longest list seen of each key, compares every other with it, and judges
- * each transaction on its own.
+ * List-append semantics. While the history is read, tracks the longest read of each key, compares every other read with
+ * it, and checks each transaction for internal consistency.
  */
 final class AppendDialect implements Dialect {
     private static final long[] NOTHING = {};
@@ -29,14 +29,14 @@ final class AppendDialect implements Dialect {
         this.codes = codes;
     }
 
-    /** Two transactions that read lists of a key of which neither is the beginning of the other. */
+    /** Two transactions whose reads of a key are incompatible: neither list is a prefix of the other. */
     record Clash(int key, int one, int other) {}
 
     /**
-     * A transaction that contradicts itself.
+     * An internal inconsistency of one transaction.
      *
-     * @param future whether it saw an element that it appended only later
-     * @param place which of its micro-operations is wrong
+     * @param future whether it read an element before appending it
+     * @param place the index of the offending micro-operation
      */
     record Misread(int transaction, boolean future, int place, String sentence) {}
 
@@ -106,7 +106,7 @@ final class AppendDialect implements Dialect {
             return list;
         }
         throw new UnusableHistoryException(
-                "a read returned " + value + ", which is no list; list-append reads lists, rw-register reads values");
+                "a read returned " + value + ", which is not a list; use rw-register for reads of single values");
     }
 
     @Override
@@ -133,8 +133,8 @@ final class AppendDialect implements Dialect {
                             transaction,
                             true,
                             i,
-                            "T1 read key " + Transcript.text(mop.get(1)) + " with " + Transcript.text(value)
-                                    + " in it and appended " + Transcript.text(value) + " only later"));
+                            "T1 read " + Transcript.text(value) + " in key " + Transcript.text(mop.get(1))
+                                    + " before its own append of " + Transcript.text(value)));
                 }
                 appended.add(value);
                 continue;
@@ -148,7 +148,7 @@ final class AppendDialect implements Dialect {
                         false,
                         i,
                         "T1 read key " + Transcript.text(mop.get(1)) + " as " + Transcript.text(value)
-                                + ", which does not agree with what it had read and appended itself: "
+                                + ", but its own earlier reads and appends imply "
                                 + expected(base, appended)));
             }
             base = read;
@@ -171,7 +171,7 @@ final class AppendDialect implements Dialect {
         return Transcript.text(all);
     }
 
-    /** The longest list of a key as codes; its length is {@link #length}. */
+    /** Returns the value codes of the longest read of a key. Only the first {@link #length} entries are valid. */
     long[] longest(int key) {
         return key < longest.length && longest[key] != null ? longest[key] : NOTHING;
     }
@@ -180,7 +180,7 @@ final class AppendDialect implements Dialect {
         return key < lengths.length ? lengths[key] : 0;
     }
 
-    /** The transaction that read the longest list of a key that has one. */
+    /** Returns the transaction with the longest read of a key. The key must have a non-empty read. */
     int longestBy(int key) {
         return longestBy[key];
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Evidence of anomalies in lists that are not cycles. */
+/** Builds the evidence for non-cycle anomalies in list-append histories. */
 final class AppendEvidence {
     private final TransactionTable transactions;
     private final Transcript transcript;
@@ -47,8 +47,7 @@ final class AppendEvidence {
         String name = Transcript.text(transactions.codes().keyOf(clash.key()));
         return evidence.plain(
                 "incompatible-order",
-                "T1 and T2 read lists of key " + name
-                        + " of which neither is the beginning of the other, so they cannot both have been there",
+                "T1 and T2 read incompatible lists from key " + name + ": neither is a prefix of the other",
                 details(clash.key()),
                 List.of(),
                 clash.one(),
@@ -59,7 +58,7 @@ final class AppendEvidence {
         return evidence.plain(
                 "G1b",
                 "T2 read key " + keyText(mop) + " as " + text(mop)
-                        + ", a state in the middle of T1, which went on to append to it",
+                        + ", an intermediate state of T1, which appended to it again",
                 details(transactions.key()[mop]),
                 List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WR)),
                 writer,
@@ -69,19 +68,23 @@ final class AppendEvidence {
     Evidence abortedRead(int mop, int writer, @Nullable Object element) {
         return evidence.plain(
                 "G1a",
-                "T2 read key " + keyText(mop) + " with " + Transcript.text(element)
-                        + " in it, which T1 appended and T1 failed",
+                "T2 read " + Transcript.text(element) + " in key " + keyText(mop)
+                        + ", which was appended by the failed transaction T1",
                 details(transactions.key()[mop]),
                 List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WR)),
                 writer,
                 transactions.owner()[mop]);
     }
 
-    /** {@code witness} shows that the element cannot have been there before the history began; below 0 where none is needed. */
+    /**
+     * Builds the evidence for a read of an element that no transaction appended.
+     *
+     * @param witness a transaction that shows the element was not part of the initial state; negative if none is needed
+     */
     Evidence unwrittenRead(int mop, @Nullable Object element, int witness) {
         int reader = transactions.owner()[mop];
-        String sentence = "T1 read key " + keyText(mop) + " with " + Transcript.text(element)
-                + " in it, which no transaction appended";
+        String sentence =
+                "T1 read " + Transcript.text(element) + " in key " + keyText(mop) + ", which no transaction appended";
         int[] some = witness < 0 || witness == reader ? new int[] {reader} : new int[] {reader, witness};
         return evidence.plain("unwritten-read", sentence, details(transactions.key()[mop]), List.of(), some);
     }
@@ -89,8 +92,8 @@ final class AppendEvidence {
     Evidence duplicate(int mop, @Nullable Object element) {
         return evidence.plain(
                 "duplicate-elements",
-                "T1 read key " + keyText(mop) + " with " + Transcript.text(element)
-                        + " in it more than once, though it was appended once",
+                "T1 read a list from key " + keyText(mop) + " that contains " + Transcript.text(element)
+                        + " more than once",
                 details(transactions.key()[mop]),
                 List.of(),
                 transactions.owner()[mop]);
@@ -100,8 +103,8 @@ final class AppendEvidence {
         int key = transactions.key()[aborted];
         return evidence.plain(
                 "dirty-update",
-                "T2 appended " + text(committed) + " to key " + keyText(aborted) + " on top of " + text(aborted)
-                        + ", which T1 appended and T1 failed",
+                "T2 appended " + text(committed) + " to key " + keyText(aborted) + " after " + text(aborted)
+                        + ", which was appended by the failed transaction T1",
                 details(key),
                 List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WW)),
                 transactions.owner()[aborted],
@@ -113,7 +116,7 @@ final class AppendEvidence {
         return evidence.plain(
                 "cyclic-versions",
                 "T1 appended " + text(earlier) + " to key " + keyText(earlier) + " before " + text(later)
-                        + ", yet T2 read it with " + text(later) + " in it and " + text(earlier) + " not before that",
+                        + ", but T2 read " + text(later) + " without " + text(earlier) + " before it",
                 details(key),
                 List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.WR)),
                 transactions.owner()[earlier],
@@ -123,16 +126,15 @@ final class AppendEvidence {
     Evidence lostUpdate(int key, String state, List<Integer> same) {
         return evidence.plain(
                 "lost-update",
-                "T1 and T2 both read key "
-                        + Transcript.text(transactions.codes().keyOf(key)) + " " + state
-                        + " and both appended to it, so one of them did not build on the other",
+                "T1 and T2 read the same version of key "
+                        + Transcript.text(transactions.codes().keyOf(key)) + " (" + state + ") and both appended to it",
                 details(key),
                 List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.RW), new CycleDrawing.Arrow(1, 0, Edge.Why.RW)),
                 same.get(0),
                 same.get(1));
     }
 
-    /** Why one transaction over lists came before another. */
+    /** Explains the dependencies between list-append transactions. */
     static final class Explanations implements Explainer {
         private static final int[] NOBODY = {};
 
@@ -156,10 +158,12 @@ final class AppendEvidence {
                     "%s appended %s to key %s and %s appended %s after it"
                             .formatted(from, text(pair[0]), keyText(pair[0]), to, text(pair[1]));
                 case WR ->
-                    "%s read key %s as %s, which ends in an append of %s"
+                    "%s read key %s as %s, which ends with %s's append"
                             .formatted(to, keyText(pair[1]), text(pair[1]), from);
                 case RW ->
-                    "%s read key %s as %s and so did not see %s's append of %s"
+                    (contains(pair[0], pair[1])
+                                    ? "%s read key %s as %s, but in the longest read its last element precedes %s's append of %s"
+                                    : "%s read key %s as %s and so did not observe %s's append of %s")
                             .formatted(from, keyText(pair[0]), text(pair[0]), to, text(pair[1]));
                 case PROCESS, REALTIME -> AnomalyEvidence.Orderings.because(step, transactions, from, to);
             };
@@ -180,7 +184,15 @@ final class AppendEvidence {
             return analysis.order(key).length == 0 ? NOBODY : new int[] {dialect.longestBy(key)};
         }
 
-        /** The two micro-operations that make a data dependency. */
+        /** Returns whether a read contains an appended element. For an rw edge, that requires inconsistent lists. */
+        private boolean contains(int read, int append) {
+            return transcript.valueOf(read) instanceof List<?> list
+                    && list.stream()
+                            .anyMatch(element -> transactions.codes().code(element)
+                                    == transactions.value()[append]);
+        }
+
+        /** Returns the two micro-operations that cause a data dependency; empty for other edges. */
         private int[] pair(Edge step) {
             if (step.why() == Edge.Why.PROCESS || step.why() == Edge.Why.REALTIME) {
                 return NOBODY;
@@ -193,7 +205,7 @@ final class AppendEvidence {
                 }
             }
             throw new IllegalStateException("no " + step.why() + " dependency between transactions " + step.from()
-                    + " and " + step.to() + ", though an edge says so");
+                    + " and " + step.to() + ", although the graph has that edge");
         }
 
         private boolean makes(Edge.Why why, int a, int b) {
@@ -223,7 +235,7 @@ final class AppendEvidence {
             return place < 0 ? version == order.length - 1 : version + 1 == place;
         }
 
-        /** Where an append stands in the order of its key, -2 when nobody saw it. */
+        /** Returns the index of an append in its key's version order, or -2 if no read observed it. */
         private int place(int append) {
             int[] order = analysis.order(transactions.key()[append]);
             for (int i = 0; i < order.length; i++) {

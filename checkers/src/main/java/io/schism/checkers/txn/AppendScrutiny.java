@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the lists of a key element by element; only where something is known to be wrong with it, since it costs as much as reading them. */
+/**
+ * Checks every read of a key element by element. This is expensive, so it runs only for keys whose version order is
+ * already known to be anomalous.
+ */
 final class AppendScrutiny {
     private static final int UNKNOWN = -1;
 
@@ -26,11 +29,11 @@ final class AppendScrutiny {
     }
 
     /**
-     * Looks at every list of a key.
+     * Checks every read of one key.
      *
-     * @param order the order of its versions
-     * @param appends value to place among the key's micro-operations, below 0 for one that nobody appended
-     * @param mops micro-operations, those of the key from {@code from} to {@code to}
+     * @param order the key's version order
+     * @param appends maps each value to its offset among the key's micro-operations; negative if it was never appended
+     * @param mops the micro-operations; the key's range is from {@code from} (inclusive) to {@code to} (exclusive)
      */
     void scrutinize(int[] order, LongIndex appends, int[] mops, int from, int to) {
         dirtyUpdates(order);
@@ -81,7 +84,7 @@ final class AppendScrutiny {
         }
     }
 
-    /** A committed append on top of an aborted one; what lies between them must be of unknown outcome. */
+    /** Reports committed appends that follow an aborted one with only indeterminate appends in between. */
     private void dirtyUpdates(int[] order) {
         int aborted = UNKNOWN;
         for (int mop : order) {

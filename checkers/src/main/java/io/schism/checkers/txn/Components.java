@@ -4,8 +4,8 @@ import io.schism.checkers.BudgetMeter;
 import java.util.Arrays;
 
 /**
- * Strongly connected components of a graph. Numbered from 0 such that an edge never leads to a smaller number, which makes the numbers a
- * topological order. Immutable.
+ * The strongly connected components of a graph, numbered from 0 in topological order: no edge leads to a smaller
+ * number. Immutable.
  */
 final class Components {
     private final int[] component;
@@ -20,17 +20,17 @@ final class Components {
         return new Search(graph, meter).run();
     }
 
-    /** Bytes that {@link #of} needs for this many vertices. */
+    /** Returns the memory in bytes that {@link #of} needs for this many vertices. */
     static long bytes(int vertices) {
         return vertices * 13L;
     }
 
-    /** The component of a vertex. */
+    /** Returns the component of a vertex. */
     int of(int vertex) {
         return component[vertex] - lowest;
     }
 
-    /** How many vertices each component has. */
+    /** Returns the number of vertices in each component. */
     int[] sizes() {
         int most = lowest - 1;
         for (int c : component) {
@@ -43,30 +43,33 @@ final class Components {
         return sizes;
     }
 
-    /** A directed graph that need not exist in memory. */
+    /** A directed graph whose edges may be computed on demand. */
     interface Digraph {
-        /** Answer of {@link #successor} for an edge that is not part of this view of the graph. */
+        /** Returned by {@link #successor} for an edge that this view of the graph excludes. */
         int HIDDEN = -1;
 
         int vertices();
 
-        /** How many edges leave the vertex, hidden ones included. */
+        /** Returns the out-degree of a vertex, including hidden edges. */
         int degree(int vertex);
 
-        /** Where the edge leads, or {@link #HIDDEN}. */
+        /** Returns the target of an edge, or {@link #HIDDEN}. */
         int successor(int vertex, int edge);
     }
 
     /**
-     * Pearce's variant of Tarjan's algorithm (D. J. Pearce, "A space-efficient algorithm for finding strongly connected components", IPL 116, 2016,
-     * algorithm PEA_FIND_SCC2), made iterative: one int for each vertex beside the stacks, linear time. Each step is a method call of its own,
-     * because a history of a million transactions is often one single descent, and a loop that is entered but once is compiled late.
+     * An iterative version of Pearce's variant of Tarjan's algorithm (D. J. Pearce, "A space-efficient algorithm for
+     * finding strongly connected components", IPL 116, 2016, algorithm PEA_FIND_SCC2). Takes linear time and one int
+     * per vertex in addition to the stacks.
+     *
+     * <p>Each step is a separate method call so that the JIT compiles it early. A history of a million transactions is
+     * often a single depth-first descent, and a loop that is entered only once is compiled late.
      */
     static final class Search {
         private final Digraph graph;
         private final BudgetMeter meter;
 
-        /** 0 for a vertex that was not met, its index while it is open, its component, which is larger than any index, once it is closed. */
+        /** Per vertex: 0 if unvisited, its visit index while open, and its component (above any index) once closed. */
         private final int[] index;
 
         private final boolean[] notRoot;
@@ -107,7 +110,7 @@ final class Components {
             index[vertex] = nextIndex++;
         }
 
-        /** Goes on with the edges of the last vertex of the path, down to a new one or, when there are no more, up. */
+        /** Scans the remaining edges of the current vertex. Descends to the first unvisited target, or backtracks. */
         private void step() {
             int v = path[depth];
             int degree = graph.degree(v);

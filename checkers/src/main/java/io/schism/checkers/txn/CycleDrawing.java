@@ -1,5 +1,6 @@
 package io.schism.checkers.txn;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.txn.DependencyCycle.Edge;
 import java.util.List;
 import java.util.Locale;
@@ -7,8 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A few transactions and what orders them, as a stand-alone SVG image. They stand one below another in the order given; an arrow to the next
- * goes straight down, any other bends round the left side. Cycles are short, so no layout library is needed.
+ * Draws transactions and their dependencies as a standalone SVG image. Transactions are stacked vertically in the given
+ * order. An arrow to the next transaction is straight; any other arrow curves around the left side. Cycles are short,
+ * so no layout library is needed.
  */
 final class CycleDrawing {
     private static final int MOST_BOXES = 24;
@@ -19,7 +21,7 @@ final class CycleDrawing {
     private static final int GAP = 44;
     private static final double CHARACTER = 7.3;
 
-    /** Each colour of the drawing, and what it becomes on dark paper. */
+    /** Maps each color to its dark-mode equivalent. */
     private static final Map<String, String> DARK = new TreeMap<>(Map.ofEntries(
             Map.entry("#ffffff", "#14181d"),
             Map.entry("#1f2328", "#e6e9ed"),
@@ -49,11 +51,11 @@ final class CycleDrawing {
     }
 
     /**
-     * A transaction.
+     * The box of one transaction.
      *
-     * @param name what the explanation calls it
-     * @param where who ran it and when
-     * @param microOperations each in short
+     * @param name its name in the explanation, such as {@code T1}
+     * @param where its process and history indices
+     * @param microOperations its formatted micro-operations
      */
     record Box(String name, String where, List<String> microOperations) {
         Box {
@@ -70,12 +72,12 @@ final class CycleDrawing {
     }
 
     /**
-     * What orders two of them.
+     * A dependency between two boxes.
      *
-     * @param from place of the earlier one
-     * @param to place of the later one
-     * @param why how that is known
-     * @param about what it is about, or nothing
+     * @param from the index of the earlier transaction's box
+     * @param to the index of the later transaction's box
+     * @param why the type of dependency
+     * @param about an additional label such as {@code key 5}, or empty
      */
     record Arrow(int from, int to, Edge.Why why, String about) {
         Arrow(int from, int to, Edge.Why why) {
@@ -108,17 +110,12 @@ final class CycleDrawing {
             }
         }
         if (left > 0) {
-            text(
-                    LEFT,
-                    height - 12,
-                    "#57606a",
-                    "",
-                    "… and " + left + " more on the way back to " + boxes.get(0).name());
+            text(LEFT, height - 12, "#57606a", "", "… and " + Amounts.count(left, "more transaction"));
         }
         return svg.append("</svg>\n").toString();
     }
 
-    /** Readers with a dark page get dark paper. */
+    /** Adds the style rules for dark mode. */
     private void dark() {
         svg.append("<style>@media (prefers-color-scheme: dark) {");
         DARK.forEach((light, dark) -> svg.append("[fill='")
@@ -264,7 +261,7 @@ final class CycleDrawing {
         };
     }
 
-    /** Text as XML has it; what XML cannot have becomes a question mark. */
+    /** Escapes text for XML, replacing illegal characters with a question mark. */
     private static String escape(String text) {
         StringBuilder escaped = new StringBuilder(text.length() + 16);
         text.codePoints().forEach(c -> {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Finds cycles in the dependencies of a whole history, component by component. */
+/** Finds cycles in the dependency graph of a history, one strongly connected component at a time. */
 final class CycleFinder {
     private final DependencyGraph graph;
     private final TransactionTable transactions;
@@ -81,27 +81,28 @@ final class CycleFinder {
         return cycles;
     }
 
-    /** How many strongly connected components had more than one transaction. */
+    /** Returns the number of strongly connected components that contain a cycle. */
     int components() {
         return components;
     }
 
-    /** The size of the largest. */
+    /** Returns the size of the largest component that contains a cycle. */
     int largest() {
         return largest;
     }
 
-    /** True when a class of cycle could not be excluded within the patience. */
+    /** Returns whether the search for some class of cycles reached its step limit without a result. */
     boolean timedOut() {
         return timedOut;
     }
 
     /**
-     * The dependencies of a whole history together with one order. Real time needs no edges of its own: transactions are numbered as they were
-     * invoked, so what follows transaction {@code t} in real time is a suffix of the numbers. Vertex {@code j} of a chain beside the
-     * transactions stands for "all from {@code j} on": it leads to transaction {@code j} and to chain vertex {@code j + 1}. That is linear
-     * however many sessions overlap, where a transitive reduction has an edge for each pair of neighbours in time (one completion may be
-     * followed by as many invocations as there are sessions).
+     * The dependency graph combined with the process or real-time order.
+     *
+     * <p>Transactions are numbered by invocation, so the real-time successors of a transaction form a suffix of the
+     * numbers. An auxiliary chain represents these suffixes: chain vertex {@code j} has edges to transaction {@code j}
+     * and to chain vertex {@code j + 1}. The graph therefore stays linear in size at any concurrency, whereas a
+     * transitive reduction needs up to one edge per session for each completion.
      */
     static final class OrderedGraph implements Digraph {
         private final DependencyGraph graph;
@@ -156,7 +157,7 @@ final class CycleFinder {
             return follows < transactions ? chain + follows : HIDDEN;
         }
 
-        /** True when there is any edge at all, the order's included. */
+        /** Returns whether the graph has any edge, including process and real-time edges. */
         boolean anyEdge() {
             if (graph.target().length > 0) {
                 return true;

@@ -12,14 +12,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for one short cycle of every class in a strongly connected component, worst class first, and skips what a found one implies.
+ * Searches a strongly connected component for one short cycle of each class, most severe class first. Skips classes
+ * that an earlier cycle implies.
  *
- * <p>Whether a cycle of a class exists is decided for each class but one by components of a {@link Subgraph.View}, in linear time; only then is a
- * short
- * one looked for. The exception is "exactly one anti-dependency", where each anti-dependency needs a search of its own; that search alone
- * can run out of patience. A shortest walk on which no two anti-dependencies meet visits nothing twice: were it to pass
- * transaction {@code v} twice, cutting it there leaves two walks; the cut can join two anti-dependencies in one of them, but then
- * the edges that it joins in the other are none. So walks, which are easy to find, are enough.
+ * <p>For all classes but one, the components of a {@link Subgraph.View} decide in linear time whether a cycle exists,
+ * and only then is a short one searched for. The exception is G-single (exactly one anti-dependency), which needs a
+ * separate search per anti-dependency. Only that search can reach the step limit without a result.
+ *
+ * <p>It suffices to search for closed walks, because a shortest walk without adjacent anti-dependencies is a simple
+ * cycle. If it visited a transaction twice, it could be split there into two shorter walks, and the split can make
+ * anti-dependencies adjacent in at most one of them.
  */
 final class CycleSearch {
     private static final int DATA = DependencyGraph.WW | DependencyGraph.WR;
@@ -64,17 +66,17 @@ final class CycleSearch {
     }
 
     /**
-     * What a search brought.
+     * The result of a search.
      *
-     * @param cycles one for each class that was found, with vertices of the whole graph
-     * @param timedOut true when a class could not be excluded within the patience
+     * @param cycles one cycle per class found, using the vertex numbers of the whole graph
+     * @param timedOut whether the search for some class reached the step limit without a result
      */
     record Result(List<DependencyCycle> cycles, boolean timedOut) {}
 
     /**
-     * Searches a component.
+     * Searches one component.
      *
-     * @param patience edges that may be followed in one search
+     * @param patience the maximum number of edges to follow per class of cycles
      */
     static Result search(Subgraph part, long patience, BudgetMeter meter) {
         CycleSearch search = new CycleSearch(part, patience, meter);
@@ -108,7 +110,12 @@ final class CycleSearch {
         }
     }
 
-    /** Finds a short cycle of the view; with an anti-dependency first if asked, and by the rule from there on. */
+    /**
+     * Finds a short cycle in a view.
+     *
+     * @param antiDependencyFirst whether the cycle must start with an anti-dependency
+     * @param thereafter where the rest of the cycle may use anti-dependencies
+     */
     private void lookFor(Subgraph.View within, boolean antiDependencyFirst, Subgraph.RwRule thereafter) {
         view = within;
         components = Components.of(within, meter);
@@ -164,7 +171,9 @@ final class CycleSearch {
         return false;
     }
 
-    /** Breadth first from a transaction back to itself, or null when there is no way of at most so many steps. */
+    /**
+     * Searches breadth-first for a closed walk from {@code u} of at most {@code longest} edges; null if none exists.
+     */
     private @Nullable List<Edge> walk(int u, boolean antiDependencyFirst, int longest) {
         stamp++;
         queue.clear();
@@ -263,7 +272,7 @@ final class CycleSearch {
         return false;
     }
 
-    /** Comes to a node for the first time, perhaps; true when it is the goal. */
+    /** Enqueues a node if it is unvisited and in the goal's component. Returns whether it is the goal. */
     private boolean reach(int node, int from, Edge.Why why) {
         if (node == goal) {
             parent[node] = from;

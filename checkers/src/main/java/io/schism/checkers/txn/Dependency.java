@@ -3,7 +3,7 @@ package io.schism.checkers.txn;
 /**
  * An edge of a {@link Polygraph}. Transactions and versions are numbered as in {@link Accesses}.
  *
- * @param subject what the edge is about; see {@link Kind}
+ * @param subject the version or chain that causes the edge; see {@link Kind}
  * @param literal the order of two versions that the edge assumes, or 0 if it always holds
  */
 record Dependency(Kind kind, int from, int to, int subject, int literal) {

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Transactions each of which must come before the next, the last before the first.
+ * A cycle in the dependency graph: each transaction must precede the next, and the last must precede the first.
  *
- * @param anomaly its class: A. Adya, "Weak Consistency" (MIT, 1999), chapter 3, with the names that Elle gives to the finer ones (K. Kingsbury,
- *     P. Alvaro, "Elle", VLDB 2020, section 4)
- * @param steps its edges, in order
+ * @param anomaly the class of the cycle according to A. Adya, "Weak Consistency" (MIT, 1999), chapter 3, with Elle's
+ *     names for the subclasses (K. Kingsbury, P. Alvaro, "Elle", VLDB 2020, section 4)
+ * @param steps the edges, in order
  */
 record DependencyCycle(String anomaly, List<Edge> steps) {
     DependencyCycle {
@@ -22,7 +22,7 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
         return new DependencyCycle(classify(steps), steps);
     }
 
-    /** The transactions, each once, in order. */
+    /** Returns the transactions in cycle order, each once. */
     int[] transactions() {
         return steps.stream().mapToInt(Edge::from).toArray();
     }
@@ -64,9 +64,10 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
     }
 
     /**
-     * Cuts a walk where it passes a transaction twice, keeping a piece in which no two anti-dependencies meet.
+     * Reduces a closed walk to a simple cycle without adjacent anti-dependencies, by splitting it wherever it visits a
+     * transaction twice.
      *
-     * @param walk one in which they do not meet
+     * @param walk a closed walk without adjacent anti-dependencies
      */
     static List<Edge> withoutRepeats(List<Edge> walk) {
         List<Edge> rest = new ArrayList<>(walk);
@@ -97,16 +98,16 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
     /**
      * One edge of a cycle.
      *
-     * @param from transaction that came first
-     * @param to transaction that came later
-     * @param why how that is known
+     * @param from the earlier transaction
+     * @param to the later transaction
+     * @param why the type of dependency
      */
     record Edge(int from, int to, Why why) {
         Edge {
             Objects.requireNonNull(why, "why");
         }
 
-        /** Why one transaction must come before another. */
+        /** The type of a dependency. */
         enum Why {
             /** Write dependency. */
             WW,
@@ -114,20 +115,20 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
             WR,
             /** Anti-dependency. */
             RW,
-            /** Same process. */
+            /** Process order: one process ran both transactions. */
             PROCESS,
-            /** Completed before the other was invoked. */
+            /** Real-time order: the first transaction completed before the second was invoked. */
             REALTIME
         }
     }
 
-    /** An order of the transactions beside their data: what else may make a cycle. */
+    /** An order on transactions that adds edges to the data dependencies. */
     enum Order {
-        /** Data alone. */
+        /** Data dependencies only. */
         NONE(""),
-        /** Each process ran its transactions one after another. */
+        /** The transactions of each process are ordered. */
         PROCESS("-process"),
-        /** A transaction that completed before another was invoked came first. */
+        /** A transaction precedes every transaction that was invoked after it completed. */
         REALTIME("-realtime");
 
         private final String suffix;
@@ -136,7 +137,7 @@ record DependencyCycle(String anomaly, List<Edge> steps) {
             this.suffix = suffix;
         }
 
-        /** What the name of an anomaly ends in when its cycle needs this order. */
+        /** Returns the suffix of an anomaly's name when its cycle depends on this order. */
         String suffix() {
             return suffix;
         }

@@ -6,26 +6,28 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Dependencies between transactions in compressed rows: the edges of vertex {@code v} are {@code start[v] … start[v + 1] - 1}.
+ * The dependencies between transactions in compressed sparse row format: the edges of vertex {@code v} are
+ * {@code start[v] … start[v + 1] - 1}. A <em>hub</em> is an auxiliary vertex that replaces the edges from many readers
+ * to many writers.
  *
- * @param transactions vertices below this are transactions
- * @param vertices all of them, hubs included
- * @param start first edge of each vertex
- * @param target where each edge leads
- * @param kind {@link #WW}, {@link #WR}, {@link #RW}, {@link #ON}
+ * @param transactions the number of transactions; higher vertices are hubs
+ * @param vertices the number of vertices, including hubs
+ * @param start the first edge of each vertex
+ * @param target the target of each edge
+ * @param kind the type of each edge: {@link #WW}, {@link #WR}, {@link #RW} or {@link #ON}
  */
 @SuppressWarnings("ArrayRecordComponent")
 record DependencyGraph(int transactions, int vertices, int[] start, int[] target, byte[] kind) {
-    /** The second wrote the version that follows the first's. */
+    /** Write dependency: the target overwrote the source's version. */
     static final byte WW = 1;
-    /** The second read what the first wrote. */
+    /** Read dependency: the target read the source's write. */
     static final byte WR = 2;
-    /** The first read a version that the second overwrote. */
+    /** Anti-dependency: the target overwrote a version that the source read. */
     static final byte RW = 4;
-    /** Leaves a hub: goes on with the edge that led into it. */
+    /** An edge out of a hub. It continues the edge that entered the hub. */
     static final byte ON = 8;
 
-    /** Dependencies as they are found. Vertices below the number of transactions are transactions, those above are hubs. */
+    /** Collects edges. Transactions have the lowest vertex numbers, followed by hubs. */
     static final class Builder {
         private final int transactions;
         private final BudgetMeter meter;
@@ -41,7 +43,7 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
             this.meter = meter;
         }
 
-        /** Records an edge; nothing precedes itself. */
+        /** Adds an edge, ignoring self-loops. */
         void add(int source, int target, byte edgeKind) {
             if (source == target) {
                 return;
@@ -59,18 +61,19 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
             meter.work(1);
         }
 
-        /** A new hub: every edge into it goes on along every edge out of it. */
+        /** Creates a hub, which connects the source of each incoming edge to the target of each outgoing edge. */
         int hub() {
             return vertices++;
         }
 
         /**
-         * Records anti-dependencies from each reader to each writer but itself. Where there are many, not by an edge for each pair: a hub leads on
-         * to every writer. A reader that is also one of the writers must not reach itself, so it takes two hubs: all writers before it and all
-         * after it.
+         * Adds an anti-dependency from each reader to each writer other than itself. Large sets are connected through a
+         * hub. A reader that is also a writer must not reach itself, so it uses two hubs: one for the writers before it
+         * in the list, and one for those after it.
          *
-         * @param writers each once, or a reader could reach itself by its second place
-         * @param direct up to so many pairs get an edge each; beyond, the number of edges is linear in readers and writers
+         * @param writers must not contain duplicates, or a reader could reach itself
+         * @param direct the maximum number of pairs that get direct edges; above it, the number of edges is linear in
+         *     the number of readers and writers
          */
         void join(IntList readers, IntList writers, int direct) {
             if ((long) readers.size() * writers.size() <= direct) {
@@ -118,7 +121,7 @@ record DependencyGraph(int transactions, int vertices, int[] start, int[] target
             return hub;
         }
 
-        /** Hubs for the writers up to each place, or from each place on when the direction is -1. */
+        /** Creates one hub per prefix of the writers, or per suffix if {@code direction} is -1. */
         private int[] chain(IntList writers, int direction) {
             int size = writers.size();
             int[] hubs = new int[size];

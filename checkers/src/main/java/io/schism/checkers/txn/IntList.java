@@ -2,7 +2,7 @@ package io.schism.checkers.txn;
 
 import java.util.Arrays;
 
-/** A list of ints that grows; the array is handed out to be read in place. */
+/** A growable list of primitive ints. Not thread-safe. */
 final class IntList {
     private int[] values;
     private int size;

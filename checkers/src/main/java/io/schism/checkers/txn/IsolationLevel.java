@@ -29,17 +29,17 @@ enum IsolationLevel {
     READ_ATOMIC(Rule.ATOMIC, Order.NONE, "read-atomic"),
     MONOTONIC_ATOMIC_VIEW(Rule.MONOTONIC, Order.NONE, "monotonic-atomic-view");
 
-    /** Which writes a read must not miss. */
+    /** Defines the writes that a read must observe. */
     enum Rule {
-        /** All that committed before the transaction. */
+        /** All writes that committed before the transaction. */
         SERIAL,
-        /** All that committed before the transaction started. */
+        /** All writes that committed before the transaction started. */
         SNAPSHOT,
-        /** Those of every transaction that it observed, directly or through others. */
+        /** The writes of every transaction that the reader observed, directly or transitively. */
         TRANSITIVE,
-        /** Those of every transaction that it observed directly. */
+        /** The writes of every transaction that the reader observed directly. */
         ATOMIC,
-        /** Those of every transaction that one of its earlier reads observed. */
+        /** The writes of every transaction that an earlier read of the same transaction observed. */
         MONOTONIC
     }
 

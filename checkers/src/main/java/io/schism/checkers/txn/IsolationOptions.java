@@ -11,8 +11,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an isolation checker promises and assumes. By default: strict serializability, no further anomalies, no assumption on the order of
- * versions, a key may have had a value before the history began. Immutable.
+ * The consistency models that an isolation checker verifies, and the assumptions that it may make. The defaults are
+ * strict serializability, no additional anomalies, no assumptions about the version order, and unknown initial values.
+ * Immutable.
  */
 public final class IsolationOptions {
     private final Set<String> consistencyModels;
@@ -67,7 +68,7 @@ public final class IsolationOptions {
                 .toList();
     }
 
-    /** The order that the forbidden anomalies ask for. */
+    /** Returns the order whose edges are needed to detect the forbidden anomalies. */
     Order order() {
         Set<String> forbidden = forbidden();
         for (Order order : List.of(Order.REALTIME, Order.PROCESS)) {
@@ -98,18 +99,17 @@ public final class IsolationOptions {
         return emptyAtStart;
     }
 
-    /** Code of the value with which every register begins; null when that is not known. */
-    @Nullable
-    Long initialCode(Codes codes) {
+    /** Returns the code of the initial value of every register, or null if it is unknown. */
+    @Nullable Long initialCode(Codes codes) {
         return initial == null && !emptyAtStart ? null : (Long) codes.code(initial);
     }
 
-    /** Up to so many pairs of a reader and a writer get an edge each; more go through hubs. */
+    /** Returns the maximum number of reader-writer pairs that get direct edges instead of hubs. */
     int directEdges() {
         return directEdges;
     }
 
-    /** Collects options; each setter says what it rejects. */
+    /** Builds {@link IsolationOptions}. Not thread-safe. */
     public static final class Builder {
         private Set<String> consistencyModels = Set.of("strict-serializable");
         private Set<String> anomalies = Set.of();
@@ -124,9 +124,10 @@ public final class IsolationOptions {
         private Builder() {}
 
         /**
-         * The models that must hold, replacing those before; none at all leaves {@link #anomalies} alone to decide.
+         * Sets the consistency models to check, replacing the previous ones. With no models, only {@link #anomalies}
+         * are forbidden.
          *
-         * @throws IllegalArgumentException for a name that is not known; the message lists them
+         * @throws IllegalArgumentException if a name is unknown; the message lists the valid names
          */
         public Builder consistencyModels(String... names) {
             consistencyModels = known("consistency model", Lattice.models(), names);
@@ -134,36 +135,39 @@ public final class IsolationOptions {
         }
 
         /**
-         * Anomalies that must not be present, beside those that the models forbid.
+         * Sets the anomalies to forbid in addition to those that the models forbid.
          *
-         * @throws IllegalArgumentException for a name that is not known; the message lists them
+         * @throws IllegalArgumentException if a name is unknown; the message lists the valid names
          */
         public Builder anomalies(String... names) {
             anomalies = known("anomaly", Lattice.anomalies(), names);
             return this;
         }
 
-        /** Assume that each key alone is sequentially consistent: the order of each process orders versions. Registers only. */
+        /** Assumes that each key is sequentially consistent, so process order implies version order. Registers only. */
         public Builder sequentialKeys(boolean assumed) {
             sequentialKeys = assumed;
             return this;
         }
 
-        /** Assume that each key alone is linearizable: real time orders versions. Registers only. */
+        /** Assumes that each key is linearizable, so real-time order implies version order. Registers only. */
         public Builder linearizableKeys(boolean assumed) {
             linearizableKeys = assumed;
             return this;
         }
 
-        /** Assume that a transaction writes the version that follows the one which it read of the same key. Registers only. */
+        /**
+         * Assumes that writes follow reads: a transaction's write of a key follows the version that it read. Registers
+         * only.
+         */
         public Builder wfrKeys(boolean assumed) {
             writesFollowReads = assumed;
             return this;
         }
 
         /**
-         * The order in which the database itself says that transactions took effect: operation index (of the completion, or of the invocation) to
-         * a number. Transactions that are not in it are not ordered. Registers only.
+         * Sets the commit order that the database reports, as a map from the history index of a completion or
+         * invocation to a sequence number. Transactions without an entry remain unordered. Registers only.
          */
         public Builder transactionOrder(Map<Long, Long> order) {
             transactionOrder = new TreeMap<>(Objects.requireNonNull(order, "order"));
@@ -171,21 +175,22 @@ public final class IsolationOptions {
         }
 
         /**
-         * Every key starts out unset, so that a value which nobody wrote is an {@code unwritten-read}. Without this, one such value a key is taken for
-         * what was there before the first write, as long as nobody saw the key unset.
+         * Assumes that every key is initially unset, so that reading a value that was never written is an
+         * {@code unwritten-read}. Otherwise one such value per key counts as its initial value, unless a read found the
+         * key unset.
          */
         public Builder emptyAtStart(boolean assumed) {
             emptyAtStart = assumed;
             return this;
         }
 
-        /** The value with which every key begins; null, the default, when that is not known. Registers only. */
+        /** Sets the initial value of every key. The default, null, means unknown. Registers only. */
         public Builder initial(@Nullable Object value) {
             initial = value;
             return this;
         }
 
-        /** Lets tests have hubs in small histories. */
+        /** Sets the threshold for hubs, so that tests can exercise them with small histories. */
         Builder directEdges(int most) {
             directEdges = most;
             return this;
@@ -199,7 +204,7 @@ public final class IsolationOptions {
             for (String name : names) {
                 if (!known.contains(name)) {
                     throw new IllegalArgumentException(
-                            what + " \"" + name + "\" is not known; take one of " + String.join(", ", known));
+                            "unknown " + what + " \"" + name + "\"; use one of " + String.join(", ", known));
                 }
             }
             return new TreeSet<>(List.of(names));

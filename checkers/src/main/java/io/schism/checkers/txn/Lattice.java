@@ -12,15 +12,17 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Which anomaly is also another, which consistency model is stronger than which, and which model forbids what. Taken from Adya, "Weak
- * Consistency" (1999); Adya, Liskov, O'Neil, "Generalized Isolation Level Definitions" (ICDE 2000); Bailis et al., "Highly Available
- * Transactions" (VLDB 2013); Cerone, Bernardi, Gotsman, "A Framework for Transactional Consistency Models with Atomic Visibility" (CONCUR
- * 2015); Cerone, Gotsman, "Analysing Snapshot Isolation" (PODC 2016); Daudjee, Salem, "Lazy Database Replication with Snapshot
- * Isolation" (VLDB 2006); Bernstein, Hadzilacos, Goodman (1987); brought together by Elle ({@code elle.consistency-model}), whose choices and
- * names are kept so that answers can be compared.
+ * The implications between anomalies, the hierarchy of consistency models, and the anomalies that each model forbids.
+ *
+ * <p>Follows the choices and names of Elle ({@code elle.consistency-model}) so that results are comparable. Elle's
+ * sources are Adya, "Weak Consistency" (1999); Adya, Liskov, O'Neil, "Generalized Isolation Level Definitions" (ICDE
+ * 2000); Bailis et al., "Highly Available Transactions" (VLDB 2013); Cerone, Bernardi, Gotsman, "A Framework for
+ * Transactional Consistency Models with Atomic Visibility" (CONCUR 2015); Cerone, Gotsman, "Analysing Snapshot
+ * Isolation" (PODC 2016); Daudjee, Salem, "Lazy Database Replication with Snapshot Isolation" (VLDB 2006); and
+ * Bernstein, Hadzilacos, Goodman (1987).
  */
 final class Lattice {
-    /** Each line: an anomaly, and those that it also is. */
+    /** Maps each anomaly to the anomalies that it implies. */
     private static final Map<String, List<String>> ALSO = parse("""
             G0 > G1c G0-process
             G0-process > G1c-process G0-realtime
@@ -59,7 +61,7 @@ final class Lattice {
             write-skew > G2
             """);
 
-    /** Each line: a model, and weaker ones that it includes. */
+    /** Maps each model to the weaker models that it includes. */
     private static final Map<String, List<String>> INCLUDES = parse("""
             causal-cerone > read-atomic
             PL-2+ > PL-CS PL-2L
@@ -92,7 +94,7 @@ final class Lattice {
             PRAM > monotonic-reads monotonic-writes read-your-writes
             """);
 
-    /** Each line: a model, and the anomalies that it forbids beyond those of the models it includes. */
+    /** Maps each model to the anomalies that it forbids in addition to those of weaker models. */
     private static final Map<String, List<String>> FORBIDS = parse("""
             causal-cerone > internal G1a
             PL-CS > G1 G-cursor lost-update
@@ -120,7 +122,7 @@ final class Lattice {
             PL-3U > G1 G-update
             """);
 
-    /** Each line: a name that people use, and Adya's. */
+    /** Maps common model names to Adya's names. */
     private static final Map<String, List<String>> NAMES = parse("""
             consistent-view > PL-2+
             conflict-serializable > PL-3
@@ -149,7 +151,7 @@ final class Lattice {
 
     private Lattice() {}
 
-    /** The consistency models that a name can be given to, friendly names and Adya's. */
+    /** Returns all model names, both the common ones and Adya's. */
     static Set<String> models() {
         Set<String> all = new TreeSet<>(NAMES.keySet());
         all.addAll(nodes(INCLUDES));
@@ -157,24 +159,24 @@ final class Lattice {
         return all;
     }
 
-    /** All anomalies that have a name. */
+    /** Returns all anomaly names. */
     static Set<String> anomalies() {
         Set<String> all = nodes(ALSO);
         FORBIDS.values().forEach(all::addAll);
         return all;
     }
 
-    /** These anomalies and all that they also are. */
+    /** Returns these anomalies and all anomalies that they imply. */
     static Set<String> impliedBy(Collection<String> anomalies) {
         return reachable(ALSO, anomalies);
     }
 
-    /** These anomalies and all by which one of them would be present. */
+    /** Returns these anomalies and all anomalies that imply one of them. */
     static Set<String> implying(Collection<String> anomalies) {
         return reachable(ALREADY, anomalies);
     }
 
-    /** The anomalies that cannot be present when all these models hold. */
+    /** Returns the anomalies that at least one of these models forbids. */
     static Set<String> forbiddenBy(Collection<String> models) {
         Set<String> forbidden = new TreeSet<>();
         for (String model : reachable(INCLUDES, canonical(models))) {
@@ -184,10 +186,10 @@ final class Lattice {
     }
 
     /**
-     * What anomalies say about the models.
+     * The consistency models that a set of anomalies rules out.
      *
-     * @param not the weakest models that do not hold, by their friendly names
-     * @param alsoNot the stronger ones, which therefore do not hold either
+     * @param not the weakest violated models, by their common names
+     * @param alsoNot the stronger models, which are therefore violated too
      */
     record Boundary(List<String> not, List<String> alsoNot) {
         Boundary {

@@ -14,18 +14,21 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Checks the isolation of transactions over lists that grow: {@code ["append", key, value]} and {@code ["r", key, [values…]]}, where every
- * value appended to a key is different. Because a read shows all appends before it, nearly the whole order of versions is known, and
- * with it every dependency of Adya's graph; a cycle is then a violation and its edges say which one. After K. Kingsbury, P. Alvaro, "Elle:
- * Inferring Isolation Anomalies from Experimental Observations" (VLDB 2020).
+ * Checks the isolation of list-append transactions, whose micro-operations are {@code ["append", key, value]} and
+ * {@code ["r", key, [values…]]}. Appended values must be unique per key. A read shows all earlier appends, which
+ * reveals almost the entire version order and thus the edges of Adya's dependency graph. A cycle in that graph is an
+ * anomaly, classified by its edge types. Based on K. Kingsbury, P. Alvaro, "Elle: Inferring Isolation Anomalies from
+ * Experimental Observations" (VLDB 2020).
  *
- * <p>What is found is sound: an anomaly that is reported did happen. Where the order of unobserved appends matters, as under snapshot
- * isolation, the checker searches for one, like {@link RwRegister}. {@code details} of the result:
- * {@code anomalies} (names as Elle gives them, sorted), {@code not} (the weakest consistency models that do not hold), {@code alsoNot}
- * (stronger ones), {@code tolerated} (found, but allowed by the options), {@code counts} of each, {@code transactions}, {@code components}.
+ * <p>The checker is sound: every reported anomaly occurred. Where the order of unobserved appends matters, as under
+ * snapshot isolation, the checker searches for one, like {@link RwRegister}.
  *
- * <p>{@link io.schism.checkers.Verdict#UNKNOWN} when nothing relates any two transactions, when a value was appended twice, when an operation
- * is no such transaction, and when the budget ends.
+ * <p>The result's {@code details} contain {@code anomalies} (Elle's names, sorted), {@code not} (the weakest violated
+ * consistency models), {@code alsoNot} (stronger violated models), {@code tolerated} (anomalies that the options
+ * allow), {@code counts} per anomaly, {@code transactions} and {@code components}.
+ *
+ * <p>The verdict is {@link io.schism.checkers.Verdict#UNKNOWN} if the history has no dependencies or no reads, a value
+ * was appended to a key twice, an operation is not a list-append transaction, or the budget is exhausted.
  */
 public final class ListAppend implements Checker {
     private final IsolationOptions options;
@@ -34,7 +37,7 @@ public final class ListAppend implements Checker {
         this.options = Objects.requireNonNull(options, "options");
     }
 
-    /** With {@link IsolationOptions#ofDefaults()}. */
+    /** Creates a checker with {@link IsolationOptions#ofDefaults()}. */
     public static ListAppend ofDefaults() {
         return new ListAppend(IsolationOptions.ofDefaults());
     }

@@ -3,11 +3,11 @@ package io.schism.checkers.txn;
 import java.util.Arrays;
 
 /**
- * A map from long to int by open addressing. {@link #begin} empties it without touching the slots, so that one index serves every key of
- * a history in turn and small keys stay within the cache.
+ * An open-addressing hash map from long to int. {@link #begin} clears it in constant time, so one instance can be
+ * reused for every key of a history, and the table of a small key stays in the CPU cache.
  */
 final class LongIndex {
-    /** Answer for what is not there; no value may be this. */
+    /** Returned for a missing key. Must not be stored as a value. */
     static final int ABSENT = Integer.MIN_VALUE;
 
     private long[] keys = new long[64];
@@ -17,7 +17,7 @@ final class LongIndex {
     private int mask = 63;
     private int size;
 
-    /** Forgets everything and makes room for this many entries. */
+    /** Clears the map and sizes it for this many entries. */
     void begin(int entries) {
         int capacity = Integer.highestOneBit(Math.max(8, entries) * 2 - 1) * 2;
         if (capacity > keys.length) {
@@ -42,7 +42,7 @@ final class LongIndex {
         return ABSENT;
     }
 
-    /** Sets the value and answers the one before, or {@link #ABSENT}. */
+    /** Stores a value and returns the previous one, or {@link #ABSENT}. */
     int put(long key, int value) {
         int slot = slot(key);
         while (stamps[slot] == stamp) {

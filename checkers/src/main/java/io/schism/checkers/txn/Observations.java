@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What a history shows about its committed transactions: the input of the search for a version order.
+ * The committed transactions of a history and their reads: the input of the search for a version order.
  *
  * <p>An indeterminate transaction counts as committed if one of its writes was read. Otherwise it counts as aborted,
  * which only removes constraints.
  *
  * @param members the committed transactions under consideration, ascending
- * @param source for each micro-operation the transaction that it read from, {@link #INITIAL} or {@link #NONE}
- * @param readBy for each transaction one that read from it, or {@link #NONE}
+ * @param source for each micro-operation, the transaction that it read from, {@link #INITIAL} or {@link #NONE}
+ * @param readBy for each transaction, one transaction that read from it, or {@link #NONE}
  * @param chains the parts of the version order that are already known
  * @param lists whether a read also observes all versions before the one that it returns
  */
@@ -24,7 +24,7 @@ record Observations(
         TransactionTable table, int[] members, int[] source, int[] readBy, List<Chain> chains, boolean lists) {
     /** The state of a key before its first write. */
     static final int INITIAL = -1;
-    /** Not a read of another transaction's write. */
+    /** Marks a micro-operation that is not an external read, or a transaction that has no reader. */
     static final int NONE = -2;
 
     /**

@@ -14,9 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What registers tell about the order of their versions: what a key held before the run comes before every write, and more only under assumptions
- * ({@link VersionSource}). Each assumption is used if the order that it gives together with those before it is one; else it is left out and
- * reported as {@code cyclic-versions} (K. Kingsbury, P. Alvaro, "Elle", VLDB 2020, section 4.3). Writes of unknown outcome count.
+ * Infers version orders and dependencies for registers. Without assumptions, all that is known is that the initial
+ * value precedes every write. Each {@link VersionSource} adds more, provided that the combined version order stays
+ * acyclic. Otherwise the source is dropped and {@code cyclic-versions} is reported (K. Kingsbury, P. Alvaro, "Elle",
+ * VLDB 2020, section 4.3). Indeterminate writes are included.
  */
 final class RegisterAnalysis {
     private final TransactionTable transactions;
@@ -31,7 +32,7 @@ final class RegisterAnalysis {
     private final int keys;
     private final VersionEdges[] known;
     private final List<VersionSource> sources = new ArrayList<>();
-    /** Keys that seem to have held a value before the first write, and of which nothing else speaks against that. */
+    /** The keys whose inferred initial value is not null and is consistent with all other observations. */
     private final BitSet preloaded = new BitSet();
 
     private final IntList initialReaders = new IntList(16);
@@ -59,7 +60,7 @@ final class RegisterAnalysis {
         Arrays.fill(known, VersionEdges.NONE);
     }
 
-    /** Finds the edges and what is wrong beside cycles. */
+    /** Adds the dependency edges and reports the non-cycle anomalies. */
     void run() {
         for (RwRegister.Registers.Misread misread : dialect.misreads()) {
             anomalies.add("internal", () -> evidence.misread(misread));
@@ -111,7 +112,7 @@ final class RegisterAnalysis {
         return asked;
     }
 
-    /** The order of a key's versions beyond the initial one, as far as it is known. */
+    /** Returns the known order of a key's versions, apart from the initial version coming first. */
     VersionEdges known(int keyNumber) {
         return known[keyNumber];
     }
@@ -142,13 +143,13 @@ final class RegisterAnalysis {
         return chains;
     }
 
-    /** The key's versions; valid until the next call. */
+    /** Loads a key's versions. The result is valid until the next call. */
     RegisterKey load(int keyNumber) {
         key.load(keyNumber);
         return key;
     }
 
-    /** The assumptions that were used. */
+    /** Returns the assumptions that were applied. */
     List<VersionSource> sources() {
         return sources;
     }
@@ -169,9 +170,14 @@ final class RegisterAnalysis {
             if (writer == RegisterKey.NONE) {
                 unwritten = true;
             } else if (!transactions.possible(writer)) {
-                anomalies.add("G1a", () -> evidence.badRead("G1a", mop, writer, "which T1 wrote and T1 failed"));
+                anomalies.add(
+                        "G1a",
+                        () -> evidence.badRead("G1a", mop, writer, "which was written by the failed transaction T1"));
             } else if (key.intermediate[version] && writer != reader) {
-                anomalies.add("G1b", () -> evidence.badRead("G1b", mop, writer, "which T1 wrote and itself overwrote"));
+                anomalies.add(
+                        "G1b",
+                        () -> evidence.badRead(
+                                "G1b", mop, writer, "an intermediate value that T1 wrote and then overwrote"));
             }
         }
         if (unwritten) {
@@ -192,7 +198,10 @@ final class RegisterAnalysis {
         }
     }
 
-    /** A transaction that saw the key in another state which no transaction wrote: both cannot have been there at the start. */
+    /**
+     * Returns a transaction that read a different unwritten value of the key, or {@link RegisterKey#NONE}. At most one
+     * of the two values can be the initial one.
+     */
     private int otherState(int version) {
         for (int i = key.from(); i < key.to(); i++) {
             int mop = key.mop(i);
@@ -217,7 +226,7 @@ final class RegisterAnalysis {
         }
     }
 
-    /** A transaction that read what the key held before the run saw none of its writes. */
+    /** Adds anti-dependencies from the readers of the initial version to all writers of the key. */
     private void fromInitial() {
         initialReaders.clear();
         writers.clear();
@@ -232,7 +241,7 @@ final class RegisterAnalysis {
         edges.join(initialReaders, writers, options.directEdges());
     }
 
-    /** True when one of them began with what the key held before the first write. */
+    /** Reports lost updates, and returns whether one of them is based on the initial version. */
     private boolean lostUpdates(int keyNumber) {
         int[] firstUpdater = new int[0];
         for (int touch = 0; touch < key.touches; touch++) {

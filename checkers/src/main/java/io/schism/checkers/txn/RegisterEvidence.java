@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Evidence of anomalies in registers that are not cycles of transactions. */
+/** Builds the evidence for register anomalies other than dependency cycles. */
 final class RegisterEvidence {
-    private static final String WAS_FIRST = " was there before the first write";
+    private static final String WAS_FIRST = " is the initial value";
 
     private final TransactionTable transactions;
     private final Transcript transcript;
@@ -52,7 +52,11 @@ final class RegisterEvidence {
                 transactions.owner()[mop]);
     }
 
-    /** {@code witness} saw another state that nobody wrote; below 0 where none is needed. */
+    /**
+     * Builds the evidence for a read of a value that no transaction wrote.
+     *
+     * @param witness a transaction that read a different unwritten value; negative if none is needed
+     */
     Evidence unwrittenRead(int keyNumber, int mop, int witness) {
         int reader = transactions.owner()[mop];
         String sentence = "T1 read key " + keyText(keyNumber) + " as " + Transcript.text(transcript.valueOf(mop))
@@ -66,14 +70,14 @@ final class RegisterEvidence {
                 "lost-update",
                 "T1 and T2 both read key " + keyText(keyNumber) + " as "
                         + Transcript.text(transactions.codes().value(version))
-                        + " and both wrote it, so one of them did not build on the other",
+                        + " and both overwrote it",
                 details(keyNumber),
                 List.of(new CycleDrawing.Arrow(0, 1, Edge.Why.RW), new CycleDrawing.Arrow(1, 0, Edge.Why.RW)),
                 one,
                 other);
     }
 
-    /** The key must be loaded: its versions are named. */
+    /** Builds the evidence for a cyclic version order. {@code key} must be loaded with {@code keyNumber}. */
     Evidence cyclicVersions(int keyNumber, RegisterKey key, VersionSource source, int[] cycle, VersionEdges all) {
         List<Integer> some = new ArrayList<>();
         List<String> clauses = new ArrayList<>();
@@ -87,8 +91,8 @@ final class RegisterEvidence {
             int found = all.find(earlier, later);
             if (found < 0) {
                 String first = Transcript.text(transactions.codes().value(key.code[0]));
-                clauses.add(
-                        both + (key.code[0] == Codes.NIL ? " (a key is unset first)" : " (" + first + WAS_FIRST + ")"));
+                clauses.add(both
+                        + (key.code[0] == Codes.NIL ? " (null" + WAS_FIRST + ")" : " (" + first + WAS_FIRST + ")"));
                 continue;
             }
             int before = VersionEdges.earlier(all.witnesses()[found]);
@@ -100,8 +104,8 @@ final class RegisterEvidence {
         details.put("sources", List.of(source.optionName()));
         return evidence.plain(
                 "cyclic-versions",
-                "under " + source.optionName() + " the versions of key " + keyText(keyNumber) + " come in a circle: "
-                        + String.join(", ", clauses),
+                "adding the assumption " + source.optionName() + " makes the version order of key " + keyText(keyNumber)
+                        + " cyclic: " + String.join(", ", clauses),
                 details,
                 List.of(),
                 some.stream().mapToInt(Integer::intValue).toArray());
@@ -114,7 +118,7 @@ final class RegisterEvidence {
         return "T" + (some.indexOf(transaction) + 1);
     }
 
-    /** Why one transaction over registers came before another. */
+    /** Explains the dependencies between register transactions. */
     static final class Explanations implements Explainer {
         private static final int[] NOBODY = {};
 
@@ -126,7 +130,7 @@ final class RegisterEvidence {
             this.analysis = analysis;
         }
 
-        /** What makes a data dependency: a key and two of its versions. */
+        /** The key and the two versions that cause a data dependency. */
         private record Reason(int key, long earlier, long later, int[] witnesses) {}
 
         @Override
@@ -144,7 +148,7 @@ final class RegisterEvidence {
             String first = from
                     + (step.why() == Edge.Why.WW ? " set key " + key + " to " : " read key " + key + " as ")
                     + earlier;
-            return first + " and " + to + " set it to " + later + ", which came later" + whyLater(reason);
+            return first + " and " + to + " wrote the later version " + later + whyLater(reason);
         }
 
         @Override
@@ -159,11 +163,9 @@ final class RegisterEvidence {
 
         private String whyLater(Reason reason) {
             if (reason.witnesses() == NOBODY) {
-                return reason.earlier() == Codes.NIL
-                        ? ", a key being unset before anything else"
-                        : ", as " + text(reason.earlier()) + WAS_FIRST;
+                return " (" + text(reason.earlier()) + WAS_FIRST + ")";
             }
-            return " (known from "
+            return " (assuming "
                     + analysis.sources().stream().map(VersionSource::optionName).collect(Collectors.joining(", "))
                     + ")";
         }
@@ -182,7 +184,7 @@ final class RegisterEvidence {
                 }
             }
             throw new IllegalStateException("no " + step.why() + " dependency between transactions " + step.from()
-                    + " and " + step.to() + ", though an edge says so");
+                    + " and " + step.to() + ", although the graph has that edge");
         }
 
         private @Nullable Reason reason(Edge step, int keyNumber) {

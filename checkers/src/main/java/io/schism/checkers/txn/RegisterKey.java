@@ -7,37 +7,38 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key of a history of registers: its versions and who touched them. A version is a value; version 0 is what the key held before the first
- * write. Loading numbers the versions the same way each time, so one of these serves all keys in turn.
+ * The versions of one register key and the transactions that accessed it. A version is a distinct value; version 0 is
+ * the initial value. One instance is reused for all keys, and {@link #load} always numbers a key's versions the same
+ * way.
  */
 final class RegisterKey {
-    /** No version, no transaction. */
+    /** Marks a missing version or transaction. */
     static final int NONE = -1;
 
     private final TransactionTable transactions;
     private final Transcript transcript;
     private final TransactionTable.ByKey byKey;
-    /** Code of the value that every key began with; null when the reads tell. */
+    /** The code of every key's initial value, or null to infer it from the reads. */
     private final @Nullable Long initial;
 
     private final LongIndex index = new LongIndex();
 
-    /** How many versions there are. */
+    /** The number of versions. */
     int versions;
     /** The micro-operation that wrote each version, or {@link #NONE}. */
     int[] write = new int[64];
     /** Whether the transaction that wrote the version overwrote it itself. */
     boolean[] intermediate = new boolean[64];
-    /** Code of the value of each version. */
+    /** The value code of each version. */
     long[] code = new long[64];
 
-    /** How many transactions touched the key, in the order in which they completed. */
+    /** The number of transactions that accessed the key. The arrays below list them in completion order. */
     int touches;
-    /** The transactions. */
+    /** The transaction of each access. */
     int[] who = new int[64];
-    /** The version that each read before it wrote, or {@link #NONE}. */
+    /** The version that each transaction read before its first write, or {@link #NONE}. */
     int[] seen = new int[64];
-    /** The version that each left behind, or {@link #NONE}. */
+    /** The last version that each transaction wrote, or {@link #NONE}. */
     int[] left = new int[64];
 
     private int key;
@@ -61,7 +62,7 @@ final class RegisterKey {
         return byKey.mops()[place];
     }
 
-    /** Makes this the given key. */
+    /** Replaces the contents with those of the given key. */
     void load(int newKey) {
         key = newKey;
         int most = to() - from() + 1;
@@ -85,8 +86,8 @@ final class RegisterKey {
                     throw new UnusableHistoryException("value " + Transcript.text(transcript.valueOf(mop))
                             + " was written to key "
                             + Transcript.text(transactions.codes().keyOf(key))
-                            + (before == 0 ? ", which began with it" : " more than once")
-                            + "; the inference needs every write to a key to be of a value of its own");
+                            + (before == 0 ? ", but is also its initial value" : " more than once")
+                            + "; written values must be unique per key");
                 }
                 add(transactions.value()[mop], mop);
             }
@@ -98,7 +99,7 @@ final class RegisterKey {
         touches();
     }
 
-    /** What the key held before the first write: unset, or else the one value that was read and that nobody wrote. */
+    /** Infers the initial value: the only unwritten value that was read, or null if there is not exactly one. */
     private long firstValue() {
         long first = Codes.NIL;
         for (int i = from(); i < to(); i++) {
@@ -153,39 +154,41 @@ final class RegisterKey {
         }
     }
 
-    /** The version that a micro-operation read. */
+    /** Returns the version that a micro-operation read. */
     int read(int mop) {
         int version = index.get(transactions.value()[mop]);
         return version == LongIndex.ABSENT ? add(transactions.value()[mop], NONE) : version;
     }
 
-    /** The transaction that wrote a version, or {@link #NONE}. */
+    /** Returns the transaction that wrote a version, or {@link #NONE}. */
     int writer(int version) {
         return write[version] == NONE ? NONE : transactions.owner()[write[version]];
     }
 
-    /** The transaction that left a version behind and may have taken effect, or {@link #NONE}. */
+    /** Returns the writer of a version, or {@link #NONE} if the version is unwritten, intermediate or aborted. */
     int finalWriter(int version) {
         int writer = writer(version);
         return writer == NONE || intermediate[version] || !transactions.possible(writer) ? NONE : writer;
     }
 
-    /** True for a transaction from which versions may be inferred: one that did not fail and, if it is not known to have committed, wrote. */
+    /**
+     * Returns whether an access can order versions: its transaction committed, or is indeterminate and wrote the key.
+     */
     boolean counts(int touch) {
         return transactions.ok(who[touch]) || (transactions.possible(who[touch]) && left[touch] != NONE);
     }
 
-    /** The version with which a transaction first met the key. */
+    /** Returns the version of a transaction's external read or, if it has none, of its final write. */
     int first(int touch) {
         return seen[touch] != NONE ? seen[touch] : left[touch];
     }
 
-    /** The version with which it last met it. */
+    /** Returns the version of a transaction's final write or, if it has none, of its external read. */
     int last(int touch) {
         return left[touch] != NONE ? left[touch] : seen[touch];
     }
 
-    /** The touches in the order of invocation. */
+    /** Returns the accesses in invocation order. */
     int[] byInvocation() {
         long[] order = new long[touches];
         for (int i = 0; i < touches; i++) {

@@ -22,20 +22,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the isolation of transactions over registers: {@code ["w", key, value]} and {@code ["r", key, value]}, where every value written to a
- * key is different. Which transaction read from which is certain. The order of the values is not, except that what a key held before the
- * first write comes first: nothing, or a value that was read and that no transaction wrote.
- * Options tell more: {@link IsolationOptions.Builder#linearizableKeys}, {@link IsolationOptions.Builder#sequentialKeys}, {@link
- * IsolationOptions.Builder#wfrKeys}, {@link IsolationOptions.Builder#transactionOrder}. They are assumptions: what is found under them is
- * as true as they are. After K. Kingsbury, P. Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations" (VLDB 2020).
+ * Checks the isolation of read-write register transactions, whose micro-operations are {@code ["w", key, value]} and
+ * {@code ["r", key, value]}. Written values must be unique per key, so each read identifies its writer. The version
+ * order is unknown, except that the initial value comes first: null, or a value that was read but never written. Based
+ * on K. Kingsbury, P. Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations" (VLDB 2020).
+ *
+ * <p>{@link IsolationOptions.Builder#linearizableKeys}, {@link IsolationOptions.Builder#sequentialKeys},
+ * {@link IsolationOptions.Builder#wfrKeys} and {@link IsolationOptions.Builder#transactionOrder} add assumptions about
+ * the version order. An anomaly found under an assumption is real only if the assumption holds.
  *
  * <p>If the known dependencies show no violation, the checker searches for a version order that satisfies the
- * consistency models. The history is valid if it finds one, and has the anomaly {@code no-version-order} if none exists.
+ * consistency models. The history is valid if it finds one, and has the anomaly {@code no-version-order} if none
+ * exists.
  *
- * <p>{@code details} of the result are those of {@link ListAppend} and {@code sources}, the assumptions that were used.
+ * <p>The result's {@code details} are those of {@link ListAppend}, plus {@code sources}: the assumptions that were
+ * applied.
  *
- * <p>{@link io.schism.checkers.Verdict#UNKNOWN} when nothing relates any two transactions, when a value was written twice, when an operation
- * is no such transaction, and when the budget ends.
+ * <p>The verdict is {@link io.schism.checkers.Verdict#UNKNOWN} if the history has no dependencies or no reads, a value
+ * was written to a key twice, an operation is not a register transaction, or the budget is exhausted.
  */
 public final class RwRegister implements Checker {
     private final IsolationOptions options;
@@ -44,7 +48,7 @@ public final class RwRegister implements Checker {
         this.options = Objects.requireNonNull(options, "options");
     }
 
-    /** With {@link IsolationOptions#ofDefaults()}. */
+    /** Creates a checker with {@link IsolationOptions#ofDefaults()}. */
     public static RwRegister ofDefaults() {
         return new RwRegister(IsolationOptions.ofDefaults());
     }
@@ -89,7 +93,7 @@ public final class RwRegister implements Checker {
                 meter);
     }
 
-    /** Registers that are overwritten. While the history is read it judges each transaction on its own. */
+    /** Register semantics. Checks each transaction for internal consistency while the history is read. */
     static final class Registers implements Dialect {
         private final Codes codes;
         private final RepeatedKeys repeated = new RepeatedKeys();
@@ -99,7 +103,7 @@ public final class RwRegister implements Checker {
             this.codes = codes;
         }
 
-        /** A transaction that contradicts itself. */
+        /** An internal inconsistency of one transaction. */
         record Misread(int transaction, String sentence) {}
 
         @Override
@@ -131,7 +135,7 @@ public final class RwRegister implements Checker {
                     misreads.add(new Misread(
                             transaction,
                             "T1 read key " + Transcript.text(key) + " as " + Transcript.text(value)
-                                    + " before it wrote that itself"));
+                                    + " before its own write of that value"));
                     return;
                 }
                 if (!writes) {
@@ -141,7 +145,7 @@ public final class RwRegister implements Checker {
                     misreads.add(new Misread(
                             transaction,
                             "T1 read key " + Transcript.text(key) + " as " + Transcript.text(value)
-                                    + ", though by its own reads and writes it was "
+                                    + ", but its own earlier reads and writes imply "
                                     + Transcript.text(state.get(key))));
                     return;
                 }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One strongly connected component on its own, with small numbers: transactions first, in the order of their invocations, then hubs. Where
- * several dependencies join the same two transactions they are one edge with several kinds.
+ * One strongly connected component, renumbered from 0: first the transactions in invocation order, then the hubs.
+ * Parallel dependencies are merged into one edge with a bit set of kinds.
  *
- * <p>The order is kept as rows of transactions, one row for real time, one a process: what follows a transaction is the rest of its row from
- * {@link #follows} on.
+ * <p>The process or real-time order is stored as rows of transactions: one row per process, or a single row for real
+ * time. The successors of a transaction are the rest of its row, starting at {@link #follows}.
  */
 final class Subgraph {
     final int transactions;
@@ -29,9 +29,9 @@ final class Subgraph {
     final Order order;
     /** All transactions, row by row. */
     final int[] row;
-    /** For each transaction the place in {@link #row} of the first that follows it; its row's end where none does. */
+    /** Per transaction, the index in {@link #row} of its first successor, or the end of its row if it has none. */
     final int[] follows;
-    /** For each transaction the end of its row. */
+    /** Per transaction, the exclusive end of its row. */
     final int[] rowEnd;
 
     private Subgraph(Builder builder) {
@@ -48,10 +48,10 @@ final class Subgraph {
     }
 
     /**
-     * The part of the graph that these vertices span.
+     * Returns the subgraph induced by some vertices.
      *
-     * @param members ascending
-     * @param local scratch, as large as the graph, all {@link History#NONE}; left as it was
+     * @param members the vertices, ascending
+     * @param local a scratch array with one {@link History#NONE} per vertex of the graph; restored before returning
      */
     static Subgraph of(DependencyGraph graph, TransactionTable all, Order order, int[] members, int[] local) {
         for (int i = 0; i < members.length; i++) {
@@ -70,7 +70,7 @@ final class Subgraph {
         return vertex >= transactions;
     }
 
-    /** The kinds of the edge between two transactions, 0 when there is none. */
+    /** Returns the kinds of the edge between two transactions, or 0 if there is no edge. */
     byte kinds(int from, int to) {
         int slot = Arrays.binarySearch(target, start[from], start[from + 1], to);
         return slot < 0 ? 0 : kinds[slot];
@@ -178,14 +178,14 @@ final class Subgraph {
     }
 
     /**
-     * What a rule leaves of a component. Each vertex is there twice: {@code 2 v} when it was reached by something else than an anti-dependency,
-     * {@code 2 v + 1} when it was reached by one; so a cycle of this graph is a closed walk that keeps the rule all the way round. Behind
-     * them is one vertex for each place in the rows of the order.
+     * A view of a component whose cycles are the closed walks that obey an {@link RwRule}. Each vertex {@code v}
+     * appears twice: as {@code 2v + 1} when reached by an anti-dependency that the rule must track, and as {@code 2v}
+     * otherwise. These are followed by one vertex per entry of {@link Subgraph#row}.
      *
      * @param part the component
-     * @param data which of {@link DependencyGraph#WW} and {@link DependencyGraph#WR} may be used
-     * @param rule where anti-dependencies may be used
-     * @param ordered whether the component's order may be used
+     * @param data the allowed data edges: a mask of {@link DependencyGraph#WW} and {@link DependencyGraph#WR}
+     * @param rule where anti-dependencies are allowed
+     * @param ordered whether process or real-time edges are allowed
      */
     record View(Subgraph part, int data, RwRule rule, boolean ordered) implements Digraph {
         @Override
@@ -222,7 +222,7 @@ final class Subgraph {
             return next(vertex, slot);
         }
 
-        /** Where an edge of the component leads, or {@link #HIDDEN}. */
+        /** Returns the target of a component's edge in this view, or {@link #HIDDEN}. */
         int next(int vertex, int slot) {
             int kinds = part.kinds[slot];
             int target = 2 * part.target[slot];
@@ -242,21 +242,24 @@ final class Subgraph {
         }
 
         /**
-         * True for an edge that is an anti-dependency and nothing else. Where data also says so directly, the cycle is of a worse class and
-         * is found there.
+         * Returns whether an edge is only an anti-dependency. If it is also a ww or wr edge, its cycle belongs to a
+         * more severe class and is found by that search.
          */
         static boolean antiDependency(int kinds) {
             return (kinds & DependencyGraph.RW) != 0 && (kinds & (DependencyGraph.WW | DependencyGraph.WR)) == 0;
         }
     }
 
-    /** Where a cycle may use anti-dependencies. */
+    /** Restricts the anti-dependencies in a cycle. */
     enum RwRule {
-        /** Nowhere. */
+        /** No anti-dependencies. */
         NEVER,
-        /** Not two in a row: what snapshot isolation must not let happen (Cerone and Gotsman, PODC 2016, theorem 4.1). */
+        /**
+         * No two adjacent anti-dependencies. Snapshot isolation forbids such cycles (Cerone and Gotsman, PODC 2016,
+         * theorem 4.1).
+         */
         APART,
-        /** Anywhere. */
+        /** No restriction. */
         ANY
     }
 }

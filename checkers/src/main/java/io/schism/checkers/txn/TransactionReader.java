@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the transactions out of a history in one pass over its objects, which is where most of the time goes. */
+/**
+ * Builds a {@link TransactionTable} in a single pass over the operations' values, which dominates the checking time.
+ */
 final class TransactionReader {
     private static final int[] NO_KEYS = {};
 
@@ -61,9 +63,9 @@ final class TransactionReader {
     }
 
     /**
-     * The transactions of a history.
+     * Reads the transactions of a history.
      *
-     * @throws UnusableHistoryException when an operation is no transaction of this dialect
+     * @throws UnusableHistoryException if an operation is not a transaction of the expected type
      */
     static TransactionTable read(History history, Dialect dialect, Codes codes, BudgetMeter meter) {
         return new TransactionReader(history, dialect, codes, meter).read();
@@ -92,7 +94,7 @@ final class TransactionReader {
             outcome[transaction] = outcomeOf(operation);
             after[transaction] = operation.type() == Operation.Type.OK ? count : Integer.MAX_VALUE;
             Operation invoked = history.get(pair);
-            // What did not succeed may carry an error in place of its micro-operations.
+            // A failed or indeterminate completion may hold an error instead of the micro-operations.
             boolean said = operation.type() == Operation.Type.OK
                     ? operation.value() != null
                     : operation.value() instanceof List<?>;
@@ -132,10 +134,10 @@ final class TransactionReader {
     }
 
     private void microOperations(int transaction, Operation operation, @Nullable Object list) {
-        // Some tests call a transaction by what it does, read or write.
+        // Accept any operation name: some tests name a transaction "read" or "write".
         if (!(list instanceof List<?> transactionValue)) {
             throw new UnusableHistoryException("operation " + operation.index() + ": " + operation.f()
-                    + " is no transaction; this checker reads a list of [f, key, value]");
+                    + " is not a transaction; expected a list of [f, key, value]");
         }
         int size = transactionValue.size();
         reserve(size);
@@ -157,7 +159,7 @@ final class TransactionReader {
 
     private void microOperation(int transaction, Operation operation, List<?> mop) {
         Object f = mop.get(0);
-        // Equal names in transactions on different keys are different things, as with jepsen.independent.
+        // Qualify the key with the operation's own key, as jepsen.independent does.
         int keyNumber = codes.key(operation.key() == null ? mop.get(1) : Arrays.asList(operation.key(), mop.get(1)));
         owner[mops] = transaction;
         key[mops] = keyNumber;
@@ -195,23 +197,26 @@ final class TransactionReader {
         value = Arrays.copyOf(value, room);
     }
 
-    /** What one kind of transaction means: lists that grow, or registers that are overwritten. Sees each transaction once, as it completes. */
+    /** The semantics of a transaction type: list-append or register. Receives each transaction once, on completion. */
     interface Dialect {
-        /** The word for a write: {@code append} or {@code w}. */
+        /** Returns the name of the write micro-operation: {@code append} or {@code w}. */
         String writeWord();
 
-        /** Takes note of a read by a committed transaction and answers the code under which it is kept. */
+        /** Records a read by a committed transaction and returns the code to store for its value. */
         long read(int transaction, int key, @Nullable Object value);
 
         /**
-         * Called when all micro-operations of a committed transaction have been seen.
+         * Called after all micro-operations of a committed transaction have been read.
          *
-         * @param keys number of the key of each of its micro-operations
+         * @param keys the key number of each micro-operation; empty if there are fewer than two
          */
         void committed(int transaction, List<?> microOperations, int[] keys);
     }
 
-    /** Which keys a transaction touches more than once; most touch none twice, and a last one may read them all. Not thread-safe. */
+    /**
+     * Finds the keys that a transaction accesses more than once. Efficient both for small transactions and for a final
+     * read of all keys. Not thread-safe.
+     */
     static final class RepeatedKeys {
         private static final int[] NONE = {};
         private static final int FEW = 8;
@@ -219,7 +224,7 @@ final class TransactionReader {
         private final LongIndex seen = new LongIndex();
         private final IntList repeated = new IntList(4);
 
-        /** The keys that occur more than once, each once. */
+        /** Returns the distinct keys that occur more than once. */
         int[] of(int[] keys) {
             if (keys.length <= FEW && allDifferent(keys)) {
                 return NONE;

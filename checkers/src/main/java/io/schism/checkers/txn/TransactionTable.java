@@ -8,25 +8,25 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history of transactions without its objects. Transactions are numbered in the order of their invocations, so that "invoked after" is a
- * suffix of the numbers. Micro-operations lie in one sequence, those of a transaction side by side. The arrays are shared, not copied:
- * they are read only once this exists.
+ * A transaction history in primitive arrays. Transactions are numbered in invocation order, so all transactions invoked
+ * after some point form a suffix. The micro-operations of each transaction are contiguous. The arrays are not copied
+ * and must not be modified.
  *
- * @param history where they come from
- * @param count how many there are, those that failed included
- * @param invocation position of each invocation
- * @param completion position of each completion, or {@link History#NONE}
- * @param process who ran it
- * @param outcome {@link #OK}, {@link #INFO} or {@link #FAIL}
- * @param after the first transaction that was invoked after this one had completed {@code ok}; {@code count} where there is none or where
- *     the completion says nothing about when it took effect
- * @param first first micro-operation of each transaction
- * @param end one past the last
+ * @param history the source history
+ * @param count the number of transactions, including failed ones
+ * @param invocation the index of each transaction's invocation in the history
+ * @param completion the index of each transaction's completion, or {@link History#NONE}
+ * @param process the process of each transaction
+ * @param outcome {@link #OK}, {@link #INFO} or {@link #FAIL} for each transaction
+ * @param after the first transaction invoked after each one completed {@code ok}; {@code count} if there is none or the
+ *     outcome is not {@code ok}
+ * @param first the first micro-operation of each transaction
+ * @param end the exclusive end of each transaction's micro-operations
  * @param owner the transaction of each micro-operation
- * @param kind {@link #READ}, {@link #WRITE} or {@link #UNREAD}
- * @param key number of the key
- * @param value code of the value written or read; for a list that was read, of its last element
- * @param codes what the numbers stand for
+ * @param kind {@link #READ}, {@link #WRITE} or {@link #UNREAD} for each micro-operation
+ * @param key the key number of each micro-operation
+ * @param value the code of each value written or read; for a list read, the code of its last element
+ * @param codes decodes key numbers and value codes
  */
 @SuppressWarnings("ArrayRecordComponent")
 record TransactionTable(
@@ -44,30 +44,30 @@ record TransactionTable(
         int[] key,
         long[] value,
         Codes codes) {
-    /** Took effect. */
+    /** The transaction committed. */
     static final byte OK = 0;
-    /** May have taken effect: unknown, or still open at the end of the history. */
+    /** The transaction is indeterminate, or still pending at the end of the history. */
     static final byte INFO = 1;
-    /** Did not take effect. */
+    /** The transaction aborted. */
     static final byte FAIL = 2;
 
-    /** A read whose answer is known. */
+    /** A read whose result is known. */
     static final byte READ = 0;
     /** A write or append. */
     static final byte WRITE = 1;
-    /** A read whose answer is not known. */
+    /** A read whose result is unknown because its transaction did not complete {@code ok}. */
     static final byte UNREAD = 2;
 
     boolean ok(int transaction) {
         return outcome[transaction] == OK;
     }
 
-    /** True when it may have taken effect. */
+    /** Returns whether a transaction committed or may have committed. */
     boolean possible(int transaction) {
         return outcome[transaction] != FAIL;
     }
 
-    /** Whether any read was answered; without that nothing can contradict anything. */
+    /** Returns whether any read has a known result. Without one, no anomaly can be observed. */
     boolean anyRead() {
         for (byte each : kind) {
             if (each == READ) {
@@ -77,7 +77,7 @@ record TransactionTable(
         return false;
     }
 
-    /** Micro-operations grouped by key: those of key {@code k} are {@code mops[start[k]] … mops[start[k + 1] - 1]}, in order. */
+    /** Micro-operations grouped by key. Key {@code k} has {@code mops[start[k]] … mops[start[k + 1] - 1]}, in order. */
     record ByKey(int[] start, int[] mops) {}
 
     ByKey byKey() {
@@ -97,7 +97,10 @@ record TransactionTable(
         return new ByKey(start, mops);
     }
 
-    /** For each transaction the next one of its process that may have taken effect, or {@link History#NONE}. */
+    /**
+     * Returns, for each {@code ok} transaction, the next non-failed transaction of its process. All other entries are
+     * {@link History#NONE}.
+     */
     int[] nextOfProcess() {
         int[] next = new int[count];
         LongIndex last = new LongIndex();
@@ -116,8 +119,8 @@ record TransactionTable(
     }
 
     /**
-     * Turns keys into small ints and values into longs, so that nothing later touches an object. An integer is its own code; anything else gets a
-     * code from a range that no integer uses. Not thread-safe.
+     * Encodes keys as small ints and values as longs, so that the analysis works on primitives only. An integer is its
+     * own code; other values get codes from a reserved range. Not thread-safe.
      */
     static final class Codes {
         /** The code of null. */
@@ -134,7 +137,7 @@ record TransactionTable(
             keyIds.begin(1024);
         }
 
-        /** The code of a value; equal values have equal codes. */
+        /** Returns the code of a value. Equal values have equal codes. */
         long code(@Nullable Object value) {
             if (value instanceof Long number && number >= FIRST_INTEGER) {
                 return number;
@@ -154,7 +157,7 @@ record TransactionTable(
             return NIL + 1 + id;
         }
 
-        /** The value of a code. */
+        /** Returns the value for a code. */
         @Nullable Object value(long code) {
             if (code == NIL) {
                 return null;
@@ -162,7 +165,7 @@ record TransactionTable(
             return code >= FIRST_INTEGER ? (Object) code : objects.get((int) (code - NIL - 1));
         }
 
-        /** The number of a key, from 0 in the order of first sight. */
+        /** Returns the number of a key. Keys are numbered from 0 in order of first appearance. */
         int key(@Nullable Object key) {
             long code = code(key);
             int id = keyIds.get(code);
@@ -183,7 +186,9 @@ record TransactionTable(
         }
     }
 
-    /** The history breaks what the inference stands on; becomes {@link io.schism.checkers.Verdict#UNKNOWN}. */
+    /**
+     * Thrown if a history violates a precondition of the inference. Yields {@link io.schism.checkers.Verdict#UNKNOWN}.
+     */
     static final class UnusableHistoryException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -52,8 +52,8 @@ final class VersionOrderEvidence {
         }
         if (cases.isEmpty()) {
             core.chains().forEach(chain -> Arrays.stream(chain.witnesses()).forEach(witnesses::add));
-            text.append("The solver ruled out every order of the writes of these " + members.length
-                    + " transactions. The proof is too long to show.\n");
+            text.append("The solver ruled out every version order of these " + members.length
+                    + " transactions. The proof is omitted because it is too long or exceeded the budget.\n");
         } else {
             text.append(
                     "Every order of their writes leads to one of these cycles, which " + level.model() + " forbids:\n");
@@ -64,7 +64,7 @@ final class VersionOrderEvidence {
             text.append("These transactions show which writes committed, and in which order:\n");
             witnesses.stream().limit(MOST_LINES).forEach(t -> text.append("  " + transcript.describe(t) + "\n"));
         }
-        String summary = "no order of the writes explains the reads of " + members.length + " transactions"
+        String summary = "no version order of " + members.length + " transactions satisfies " + level.model()
                 + cases.stream()
                         .limit(CASES_IN_SUMMARY)
                         .map(line -> "; " + line)

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Assumptions under which transactions tell the order of a register's versions. */
+/** An assumption from which the version order of a register can be inferred. */
 enum VersionSource {
-    /** The database itself says in which order transactions took effect. */
+    /** The database reports the commit order of its transactions. */
     TRANSACTION_ORDER("transaction-order") {
         @Override
         VersionEdges edges(RegisterKey key, TransactionTable transactions, Map<Long, Long> order) {
@@ -50,7 +50,7 @@ enum VersionSource {
         }
     },
 
-    /** What a transaction writes follows what it read of the same key. */
+    /** A transaction's write of a key follows the version of that key that it read. */
     WRITES_FOLLOW_READS("wfr-keys") {
         @Override
         VersionEdges edges(RegisterKey key, TransactionTable transactions, Map<Long, Long> order) {
@@ -83,7 +83,9 @@ enum VersionSource {
         }
     },
 
-    /** A transaction that begins after another has completed sees its version of a key or a later one. */
+    /**
+     * A transaction invoked after another has completed observes that transaction's version of a key, or a later one.
+     */
     LINEARIZABLE("linearizable-keys") {
         @Override
         VersionEdges edges(RegisterKey key, TransactionTable transactions, Map<Long, Long> order) {
@@ -112,7 +114,7 @@ enum VersionSource {
             return edges.edges();
         }
 
-        /** Touches are in the order of completion, those that never completed last. */
+        /** Returns the history index of an access's completion. Accesses are sorted by it, with pending ones last. */
         private int completed(RegisterKey key, TransactionTable transactions, int touch) {
             int completion = transactions.completion()[key.who[touch]];
             return completion == History.NONE ? Integer.MAX_VALUE : completion;
@@ -125,23 +127,23 @@ enum VersionSource {
         this.optionName = optionName;
     }
 
-    /** The option that asks for it. */
+    /** Returns the name of the option that enables this assumption. */
     String optionName() {
         return optionName;
     }
 
     /**
-     * What it tells of a key.
+     * Returns the version order that this assumption implies for a key.
      *
-     * @param order operation index to place, for {@link #TRANSACTION_ORDER}
+     * @param order maps history indices to sequence numbers; used only by {@link #TRANSACTION_ORDER}
      */
     abstract VersionEdges edges(RegisterKey key, TransactionTable transactions, Map<Long, Long> order);
 
     /**
-     * Pairs of versions of one key of which the first came before the second, each with the two transactions that show it. Immutable.
+     * Ordered pairs of versions of one key, each with the two transactions that establish the order. Immutable.
      *
-     * @param pairs earlier version in the upper half, later one in the lower; ascending, each once
-     * @param witnesses the transactions, in the same halves
+     * @param pairs the earlier version in the high 32 bits and the later one in the low 32 bits; sorted and distinct
+     * @param witnesses the two transactions for each pair, packed the same way
      */
     @SuppressWarnings("ArrayRecordComponent")
     record VersionEdges(long[] pairs, long[] witnesses) {
@@ -155,7 +157,7 @@ enum VersionSource {
             return (int) pair;
         }
 
-        /** The place of a pair, or below 0. */
+        /** Returns the index of a pair, or a negative number if it is absent. */
         int find(int earlier, int later) {
             return Arrays.binarySearch(pairs, pack(earlier, later));
         }
@@ -164,7 +166,7 @@ enum VersionSource {
             return ((long) upper << 32) | lower;
         }
 
-        /** Both together. */
+        /** Returns the union of both sets of pairs. */
         VersionEdges and(VersionEdges more) {
             Collector collector = new Collector();
             collector.addAll(this);
@@ -172,7 +174,7 @@ enum VersionSource {
             return collector.edges();
         }
 
-        /** Gathers pairs; the first witnesses of a pair are kept. */
+        /** Collects pairs, keeping the first witnesses of each. */
         static final class Collector {
             private long[] pairs = new long[16];
             private long[] witnesses = new long[16];
@@ -234,7 +236,7 @@ enum VersionSource {
             }
         }
 
-        /** The versions of one key and what is known of their order; the unset key comes before all others. */
+        /** The known version order of one key as a graph. The initial version precedes all others. */
         static final class VersionGraph implements Digraph {
             private final int versions;
             private final VersionEdges edges;
@@ -267,7 +269,10 @@ enum VersionSource {
                 return vertex == 0 ? edge + 1 : later(edges.pairs()[start[vertex] + edge]);
             }
 
-            /** A shortest cycle from the least version of each component that has one; empty when the order is one. */
+            /**
+             * Returns one cycle per cyclic component: a shortest one through its lowest version. Empty if the graph is
+             * acyclic.
+             */
             List<int[]> cycles(BudgetMeter meter) {
                 Components components = Components.of(this, meter);
                 int[] sizes = components.sizes();
@@ -301,7 +306,8 @@ enum VersionSource {
                         }
                     }
                 }
-                throw new IllegalStateException("version " + from + " lies on a cycle that leads nowhere");
+                throw new IllegalStateException(
+                        "version " + from + " is in a cyclic component, but no cycle through it was found");
             }
 
             private static int[] path(int from, int end, int[] parent) {

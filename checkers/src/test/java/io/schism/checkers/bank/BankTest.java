@@ -81,7 +81,7 @@ class BankTest {
         assertThat(check(text, new Bank(Optional.empty())).verdict()).isEqualTo(Verdict.VALID);
     }
 
-    /** Both transfers read 4 in b and write it back with theirs added, so one of them is lost there. */
+    /** Both transfers read 4 from b and write back their own sum, so one update of b is lost. */
     @Test
     void showsTheTransfersBetweenTheLastRightTotalAndTheFirstWrongOne() {
         String transfers = "1 invoke transfer {\"from\":\"a\",\"to\":\"b\",\"amount\":1}"
@@ -95,8 +95,8 @@ class BankTest {
 
         assertThat(result.reason())
                 .startsWith(
-                        "process 0 found 9 in all accounts together, not 10; processes 1 and 2 changed account b at the"
-                                + " same time, so one may have overwritten the other (and ");
+                        "Wrong total: read by process 0 returned a total of 9, expected 10; processes 1 and 2 ran concurrent"
+                                + " transfers on account b, so one may have overwritten the other (and ");
         assertThat(result.evidence())
                 .filteredOn("title", "wrong-total")
                 .singleElement()
@@ -107,7 +107,7 @@ class BankTest {
                     assertThat(evidence.details().get("accounts"))
                             .asString()
                             .contains(
-                                    "account=b, lastRight=4, transfers=+1 by process 1, +2 by process 2, firstWrong=6");
+                                    "account=b, lastValid=4, transfers=+1 by process 1, +2 by process 2, firstInvalid=6");
                 });
     }
 }

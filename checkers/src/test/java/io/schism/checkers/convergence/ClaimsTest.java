@@ -25,28 +25,30 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is said of nodes that do not agree at the end is true of all additions and all reads. */
+/** Verifies every statement of the convergence checkers against the adds and reads of random histories. */
 class ClaimsTest {
     private static final String SUMS =
-            "the acknowledged additions make (\\d+)(?:, and (\\d+) of unknown outcome allow (only some sums )?from (\\d+) to (\\d+))?";
+            "the acknowledged adds total (\\d+)(?:, and with (\\d+) indeterminate adds? the sum can be"
+                    + " (only some values )?from (\\d+) to (\\d+))?";
 
     private static final Claims CLAIMS = new Claims()
             .add(
-                    "process (\\d+) lacks (\\d+) in its last read, but process (\\d+) (acknowledged|had) it before",
+                    "Missing element: final read by process (\\d+) at \\S+ s did not return (\\d+), although (?:add|read)"
+                            + " by process (\\d+) at \\S+ s had already (acknowledged|returned) it",
                     (history, said) -> {
                         Call read = last(history, said);
                         return !holds(read, said.group(2))
                                 && history.calls().stream()
                                         .filter(call -> call.begun().process() == number(said, 3))
                                         .filter(call -> call.ok() && call.end() < read.begin())
-                                        .anyMatch(call -> said.group(4).equals("had")
+                                        .anyMatch(call -> said.group(4).equals("returned")
                                                 ? holds(call, said.group(2))
                                                 : call.begun().f().equals("add")
                                                         && number(said, 2)
                                                                 == (Long) Objects.requireNonNull(call.begun()
                                                                         .value()));
                     })
-            .add("process (\\d+) has (\\d+) in its last read, but " + SUMS, (history, said) -> {
+            .add("Wrong sum: final read by process (\\d+) at \\S+ s returned (\\d+), but " + SUMS, (history, said) -> {
                 long value = number(said, 2);
                 boolean outside = said.group(4) == null
                         ? value != number(said, 3)
@@ -56,9 +58,9 @@ class ClaimsTest {
                         && !sums(history).contains(value)
                         && right(history, said, 3);
             })
-            .add("at the end all (\\d+) readers had a right sum; " + SUMS, (history, said) -> right(history, said, 2))
+            .add("(\\d+) final reads returned a valid sum; " + SUMS, (history, said) -> right(history, said, 2))
             .add(
-                    "at the end all (\\d+) readers had all that was known before they asked; (\\d+) elements were seen in all",
+                    "(\\d+) final reads returned every previously known element; (\\d+) elements? in total",
                     (history, said) -> history.ok("read").stream()
                                             .filter(ClaimsTest::isFinal)
                                             .filter(read -> known(history, read.begin()).stream()
@@ -81,7 +83,7 @@ class ClaimsTest {
                     : result.evidence().stream().map(Evidence::contradiction).toList();
             for (String sentence : said) {
                 CLAIMS.demand(history, sentence);
-                kinds.add(sentence.replaceAll("\\d+", ""));
+                kinds.add(sentence.replaceAll("\\d+", "").replaceAll("(add|element)s", "$1"));
             }
         }
         assertThat(kinds).hasSize(sets ? 3 : 6);
@@ -107,7 +109,7 @@ class ClaimsTest {
                 && list.stream().anyMatch(each -> String.valueOf(each).equals(element));
     }
 
-    /** What had been acknowledged or read by then. */
+    /** Returns the elements that were acknowledged or read before a history index. */
     private static Set<String> known(Facts history, long moment) {
         Set<String> known = new TreeSet<>();
         history.calls().stream()
@@ -129,7 +131,7 @@ class ClaimsTest {
                 .sum();
     }
 
-    /** Every sum that the additions can make: each of unknown outcome is tried with and without. */
+    /** Returns every possible sum, with each indeterminate add both included and excluded. */
     private static Set<Long> sums(Facts history) {
         Set<Long> sums = Set.of(sum(history, Call::ok));
         for (Call add : history.effective("add")) {
@@ -145,7 +147,7 @@ class ClaimsTest {
         return sums;
     }
 
-    /** Whether the sums are as said, from this group on. */
+    /** Returns whether the sums in a message are correct. They start at the given regex group. */
     private static boolean right(Facts history, Matcher said, int group) {
         TreeSet<Long> sums = new TreeSet<>(sums(history));
         long unknown =
@@ -159,7 +161,7 @@ class ClaimsTest {
                                 && (said.group(group + 2) == null) == (sums.size() == sums.last() - sums.first() + 1));
     }
 
-    /** Three clients add; some answers are lost, some additions too, and at the end everybody reads. */
+    /** Generates six adds, some indeterminate, followed by three final reads that may each lose an add. */
     private static History history(RandomGenerator random, boolean sets) {
         List<Operation> operations = new ArrayList<>();
         List<Long> added = new ArrayList<>();

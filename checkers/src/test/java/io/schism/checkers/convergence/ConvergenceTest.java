@@ -64,6 +64,6 @@ class ConvergenceTest {
         CheckResult result = check(new ConvergentCounter(), text);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).contains("process 1 got no answer");
+        assertThat(result.reason()).contains("no final read by process 1 succeeded");
     }
 }

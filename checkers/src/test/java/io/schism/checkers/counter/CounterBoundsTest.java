@@ -53,7 +53,8 @@ class CounterBoundsTest {
     void saysWhatTheCounterMustHaveBeen() {
         CheckResult result = check("0 invoke add 2 ~ 0 ok add 2 ~ 1 invoke read ~ 1 ok read 11", 10);
 
-        assertThat(result.reason()).isEqualTo("process 1 read 11, but the counter was at least 12 while it read");
+        assertThat(result.reason())
+                .isEqualTo("Counter out of bounds: read by process 1 returned 11, expected at least 12");
         assertThat(result.evidence().get(0).details())
                 .containsEntry("lower", 12L)
                 .containsEntry("upper", 12L);

@@ -35,7 +35,7 @@ class LongForkTest {
         "1,null,1,null,VALID",
         "1,null,null,1,INVALID",
         "null,1,1,null,INVALID",
-        "2,null,2,1,VALID", // nobody wrote 2, so x held it before
+        "2,null,2,1,VALID", // 2 was never written, so it is the initial value of x
         "2,null,1,1,VALID",
         "2,1,1,null,INVALID",
         "2,null,null,1,INVALID",
@@ -61,7 +61,7 @@ class LongForkTest {
 
     @Test
     void isUnknownWhereNoReadSawAWrite() {
-        assertThat(check(WRITES + read(0, "ok", "null", "null")).reason()).contains("no read saw a write");
+        assertThat(check(WRITES + read(0, "ok", "null", "null")).reason()).contains("no read observed a write");
     }
 
     @Test
@@ -78,7 +78,7 @@ class LongForkTest {
                 + read(0, "ok", "1", "null"));
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).contains("key x is written a second time");
+        assertThat(result.reason()).contains("key x is written twice");
     }
 
     @Test
@@ -91,7 +91,7 @@ class LongForkTest {
 
         assertThat(result.reason())
                 .isEqualTo(
-                        "process 1 saw the write of x without that of y, process 2 saw the write of y without that of x");
+                        "Long fork: read by process 1 observed the write of x but not y, while read by process 2 observed y but not x");
         assertThat(result.evidence())
                 .singleElement()
                 .satisfies(evidence -> assertThat(evidence.operations()).hasSize(4));

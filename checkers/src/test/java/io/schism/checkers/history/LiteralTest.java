@@ -20,11 +20,11 @@ class LiteralTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             register    | write 1                | read null              | read "1"             | "1" was never written
-            set-full    | add 1                  | read null              | read ["1"]           | read element "1", which no client added
-            final-set   | add 1                  | read null              | read ["1"]           | element 1 was added by process 0
-            total-queue | enqueue 1              | dequeue null           | dequeue "1"          | dequeued "1", which no client enqueued
-            list-append | txn [["append","x",1]] | txn [["r","x",null]]   | txn [["r","x",["1"]]]| as ["1"] and so did not see T2's append of 1
-            rw-register | txn [["w","x",1]]      | txn [["r","x",null]]   | txn [["r","x","1"]]  | as "1" and T2 set it to 1
+            set-full    | add 1                  | read null              | read ["1"]           | returned "1", which no client had tried to add
+            final-set   | add 1                  | read null              | read ["1"]           | did not return 1, although add by process 0
+            total-queue | enqueue 1              | dequeue null           | dequeue "1"          | returned "1", which no client had tried to enqueue
+            list-append | txn [["append","x",1]] | txn [["r","x",null]]   | txn [["r","x",["1"]]]| as ["1"] and so did not observe T2's append of 1
+            rw-register | txn [["w","x",1]]      | txn [["r","x",null]]   | txn [["r","x","1"]]  | as "1" and T2 wrote the later version 1
             watch       | put {"key":"k","value":1,"revision":2} | watch {} | watch {"responses":[{"events":[{"key":"k","type":"put","value":"1","revision":2}]}]} | put of "1" to k at revision 2, which elsewhere is the put of 1 to k
             """)
     void tellsTextsFromNumbersInEverySentence(String checker, String write, String ask, String answer, String words) {

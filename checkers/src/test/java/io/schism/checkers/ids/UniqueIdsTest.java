@@ -35,7 +35,9 @@ class UniqueIdsTest {
     void showsBothOperationsThatGotTheSameIdentifier() {
         CheckResult result = check("0 invoke generate ~ 1 invoke generate ~ 0 ok generate 7 ~ 1 ok generate 7");
 
-        assertThat(result.reason()).isEqualTo("identifier 7 was handed out to process 0 and again to process 1");
+        assertThat(result.reason())
+                .isEqualTo(
+                        "Duplicate ID: generate by process 1 returned 7, which generate by process 0 had already returned");
         assertThat(result.evidence()).singleElement().satisfies(evidence -> {
             assertThat(evidence.title()).isEqualTo("duplicate-id");
             assertThat(evidence.operations())

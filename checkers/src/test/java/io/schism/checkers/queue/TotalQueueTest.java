@@ -43,7 +43,7 @@ class TotalQueueTest {
         assertThat(check(text).verdict()).isEqualTo(expected);
     }
 
-    /** One unknown dequeue can explain one missing element, not two. */
+    /** One indeterminate dequeue can explain one missing element, but not two. */
     @Test
     void convictsWhenMoreIsMissingThanUnknownDequeuesCanHaveTaken() {
         CheckResult result = check("""
@@ -52,6 +52,10 @@ class TotalQueueTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.details()).containsEntry("missing", 2L).containsEntry("lost", 1L);
+        assertThat(result.reason())
+                .isEqualTo(
+                        "Lost element: 2 was enqueued 1 time but returned 0 times, although a later drain by process 0 left"
+                                + " the queue empty; more elements are missing than 1 indeterminate dequeue can explain");
         assertThat(result.evidence().get(0).operations())
                 .extracting(operation -> operation.type().word() + " " + operation.f() + " " + operation.value())
                 .containsExactly("invoke enqueue 2", "ok enqueue 2", "invoke drain null", "ok drain []");

@@ -44,7 +44,7 @@ class SetFullTest {
         assertThat(check(text, true).verdict()).as("linearizable").isEqualTo(linearizable);
     }
 
-    /** The last read to begin missed it, but a read that was still under way then saw it, perhaps later. */
+    /** The last-invoked read missed the element, but a concurrent read returned it and may have taken effect later. */
     @Test
     void callsAnElementStaleAndNotLostWhileAReadThatSawItWasUnderWay() {
         CheckResult result = check(
@@ -59,7 +59,7 @@ class SetFullTest {
         CheckResult result = check("0 invoke add 1 ~ 0 ok add 1 ~ 0 invoke read ~ 0 ok read [1,1]", false);
 
         assertThat(result.details()).containsEntry("duplicated", 1L);
-        assertThat(result.reason()).isEqualTo("process 0 read element 1 more than once in one read");
+        assertThat(result.reason()).isEqualTo("Duplicate element: read by process 0 returned 1 more than once");
     }
 
     @Test
@@ -86,8 +86,8 @@ class SetFullTest {
 
         assertThat(result.reason())
                 .isEqualTo(
-                        "element 1 was added by process 0, but process 3, which began to read after that, did not find it,"
-                                + " and no later read found it");
+                        "Lost element: read by process 3 did not return 1, although add by process 0 had already acknowledged it;"
+                                + " no later read returned it");
         assertThat(result.evidence().get(0).operations()).hasSize(6);
     }
 

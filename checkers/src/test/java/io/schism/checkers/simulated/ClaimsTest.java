@@ -28,36 +28,41 @@ class ClaimsTest {
 
     private static final Claims CLAIMS = new Claims()
             .add(
-                    "element (\\S+) was added by process (\\d+), but the last read, which began after that, does not hold it",
+                    "Lost element: final read by process \\d+ at \\S+ s did not return (\\S+), although add"
+                            + " by process (\\d+) at \\S+ s had already acknowledged it",
                     (history, said) -> {
                         List<Call> reads = history.ok("read");
                         Call last = reads.get(reads.size() - 1);
-                        return added(history, said) < last.begin() && !holds(last, said.group(1));
+                        return added(history, said, 1) < last.begin() && !holds(last, said.group(1));
                     })
             .add(
-                    "element (\\S+) was (?:added by process (\\d+)|seen by process (\\d+) in its read), but process (\\d+), which began to"
-                            + " read after that, did not find it(, and no later read found it|, though it was there later)?",
+                    "(?:Lost element|Stale read): read by process (\\d+) at \\S+ s did not return (\\S+), although"
+                            + " (?:add by process (\\d+) at \\S+ s had already acknowledged"
+                            + "|read by process (\\d+) at \\S+ s had already returned) it"
+                            + "(; no later read returned it|; a concurrent or later read returned it)?",
                     ClaimsTest::missed)
             .add(
-                    "element (\\S+) was dequeued (\\d+) times, but enqueued at most (\\d+) times?",
+                    "Duplicate element: (\\S+) was dequeued (\\d+) times, but enqueued at most (\\d+) times?",
                     (history, said) -> taken(history, said.group(1)) == number(said, 2)
                             && history.effective("enqueue").stream()
                                             .filter(value(said.group(1)))
                                             .count()
                                     == number(said, 3))
             .add(
-                    "identifier (\\S+) was handed out to process (\\d+) and again to process (\\d+)",
+                    "Duplicate ID: generate by process (\\d+) at \\S+ s returned (\\S+), which generate"
+                            + " by process (\\d+) at \\S+ s had already returned",
                     (history, said) -> history.ok("generate").stream()
                                     .filter(call ->
-                                            String.valueOf(call.answer()).equals(said.group(1)))
-                                    .filter(by(said, 2).or(by(said, 3)))
+                                            String.valueOf(call.answer()).equals(said.group(2)))
+                                    .filter(by(said, 1).or(by(said, 3)))
                                     .count()
                             > 1)
             .add(
-                    "process (\\d+) read (\\S+), but the counter was at (most|least) (\\S+) while it read",
+                    "Counter out of bounds: read by process (\\d+) at \\S+ s returned (\\S+), expected at (most|least) (\\S+)"
+                            + "(?: given the earlier read by process \\d+ at \\S+ s)?",
                     ClaimsTest::counted)
             .add(
-                    "process (\\d+) found (\\d+) in all accounts together, not (\\d+)(?:.*)",
+                    "Wrong total: read by process (\\d+) at \\S+ s returned a total of (\\d+), expected (\\d+)(?:.*)",
                     (history, said) -> history.ok("read").stream()
                             .filter(by(said, 1))
                             .anyMatch(read -> ((Map<?, ?>) Objects.requireNonNull(read.answer()))
@@ -66,7 +71,8 @@ class ClaimsTest {
                                                     .sum()
                                     == number(said, 2)))
             .add(
-                    "process (\\d+) saw the write of (\\S+) without that of (\\S+), process (\\d+) saw the write of \\3 without that of \\2",
+                    "Long fork: \\S+ by process (\\d+) at \\S+ s observed the write of (\\S+) but not (\\S+),"
+                            + " while \\S+ by process (\\d+) at \\S+ s observed \\3 but not \\2",
                     (history, said) -> saw(history, by(said, 1), said.group(2), said.group(3))
                             && saw(history, by(said, 4), said.group(3), said.group(2)))
             .add(
@@ -162,30 +168,30 @@ class ClaimsTest {
     }
 
     /** When the element was acknowledged. */
-    private static long added(Facts history, Matcher said) {
+    private static long added(Facts history, Matcher said, int elementGroup) {
         return history.ok("add").stream()
-                .filter(value(said.group(1)).and(by(said, 2)))
+                .filter(value(said.group(elementGroup)).and(by(said, elementGroup + 1)))
                 .mapToLong(Call::end)
                 .findFirst()
                 .orElseThrow();
     }
 
     private static boolean missed(Facts history, Matcher said) {
-        long known = said.group(2) != null
-                ? added(history, said)
+        long known = said.group(3) != null
+                ? added(history, said, 2)
                 : history.ok("read").stream()
-                        .filter(by(said, 3).and(read -> holds(read, said.group(1))))
+                        .filter(by(said, 4).and(read -> holds(read, said.group(2))))
                         .mapToLong(Call::end)
                         .min()
                         .orElseThrow();
         List<Call> missing = history.ok("read").stream()
-                .filter(by(said, 4).and(read -> read.begin() > known && !holds(read, said.group(1))))
+                .filter(by(said, 1).and(read -> read.begin() > known && !holds(read, said.group(2))))
                 .toList();
         boolean later = missing.stream()
                 .anyMatch(read -> history.ok("read").stream()
-                        .anyMatch(other -> other.end() > read.begin() && holds(other, said.group(1))));
+                        .anyMatch(other -> other.end() > read.begin() && holds(other, said.group(2))));
         return !missing.isEmpty()
-                && (said.group(5) == null || later == said.group(5).contains("though"));
+                && (said.group(5) == null || later == said.group(5).contains("concurrent"));
     }
 
     private static long taken(Facts history, String element) {

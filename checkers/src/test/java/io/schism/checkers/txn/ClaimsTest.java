@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is said of transactions that contradict each other is true of the whole history: who read, wrote and missed what. */
+/** Verifies every statement in the evidence for a transactional anomaly against the whole history. */
 class ClaimsTest {
     private static final Pattern LET = Pattern.compile("  (T\\d+) = process (\\d+), operations? (\\d+).*");
 
@@ -52,7 +52,7 @@ class ClaimsTest {
         assertThat(said).isGreaterThan(1_000);
     }
 
-    /** The transactions by their names in one argument. */
+    /** Resolves the names T1, T2, … of one explanation to transactions. */
     private static final class Named {
         private final Map<String, Long> begun = new HashMap<>();
 
@@ -70,7 +70,7 @@ class ClaimsTest {
                     .orElseThrow();
         }
 
-        /** Whether the transaction has this step, of which the value is written as in the sentence. */
+        /** Returns whether the transaction has this micro-operation. The value is formatted as in messages. */
         private boolean did(Facts history, String name, String f, String key, String value) {
             return steps(call(history, name))
                     .anyMatch(step -> f.equals(step.get(0))
@@ -87,7 +87,7 @@ class ClaimsTest {
             return String.valueOf(value).replace(",", "");
         }
 
-        /** Whether the transaction read a list of this key that has the first element, and the second nowhere before it. */
+        /** Returns whether the transaction read a list that contains {@code first} without {@code second} before it. */
         private boolean sawFirst(Facts history, String name, String key, String first, String second) {
             return steps(call(history, name))
                     .filter(step -> "r".equals(step.get(0)) && key.equals(step.get(1)) && step.get(2) instanceof List)
@@ -115,7 +115,7 @@ class ClaimsTest {
         Claims claims() {
             String value = "(\\[.*?]|\\S+?)";
             return new Claims()
-                    .add("and so on, in a circle", (history, said) -> true)
+                    .add("and so on, in a cycle of \\d+ transactions", (history, said) -> true)
                     .add(
                             "process (\\d+) ran (T\\d+) before (T\\d+)",
                             (history, said) -> call(history, said.group(2)).end()
@@ -133,20 +133,21 @@ class ClaimsTest {
                                     && did(history, said.group(4), "append", said.group(3), said.group(5))
                                     && never(history, said.group(3), said.group(5), said.group(2)))
                     .add(
-                            "(T\\d+) read key (\\S+) as " + value + ", which ends in an append of (T\\d+)",
+                            "(T\\d+) read key (\\S+) as " + value + ", which ends with (T\\d+)'s append",
                             (history, said) -> {
                                 String last = said.group(3).replaceAll(".*[\\[ ](\\d+)]", "$1");
                                 return did(history, said.group(1), "r", said.group(2), said.group(3))
                                         && did(history, said.group(4), "append", said.group(2), last);
                             })
                     .add(
-                            "(T\\d+) read key (\\S+) as " + value + " and so did not see (T\\d+)'s append of (\\d+)",
+                            "(T\\d+) read key (\\S+) as " + value
+                                    + " and so did not observe (T\\d+)'s append of (\\d+)",
                             (history, said) -> did(history, said.group(1), "r", said.group(2), said.group(3))
                                     && did(history, said.group(4), "append", said.group(2), said.group(5))
                                     && !List.of(said.group(3).split("\\D+")).contains(said.group(5)))
                     .add(
                             "(T\\d+) read key (\\S+) as " + value
-                                    + ", a state in the middle of (T\\d+), which went on to append to it",
+                                    + ", an intermediate state of (T\\d+), which appended to it again",
                             (history, said) -> {
                                 String last = said.group(3).replaceAll(".*[\\[ ](\\d+)]", "$1");
                                 List<String> appends = steps(call(history, said.group(4)))
@@ -159,31 +160,30 @@ class ClaimsTest {
                                         && !appends.get(appends.size() - 1).equals(last);
                             })
                     .add(
-                            "(T\\d+) read key (\\S+) with (\\d+) in it, which (T\\d+) appended and \\4 failed",
-                            (history, said) -> sawFirst(history, said.group(1), said.group(2), said.group(3), "")
-                                    && did(history, said.group(4), "append", said.group(2), said.group(3))
+                            "(T\\d+) read (\\d+) in key (\\S+), which was appended by the failed transaction (T\\d+)",
+                            (history, said) -> sawFirst(history, said.group(1), said.group(3), said.group(2), "")
+                                    && did(history, said.group(4), "append", said.group(3), said.group(2))
                                     && failed(history, said.group(4)))
                     .add(
-                            "(T\\d+) read key (\\S+) with (\\d+) in it and appended \\3 only later",
-                            (history, said) -> sawFirst(history, said.group(1), said.group(2), said.group(3), "")
-                                    && did(history, said.group(1), "append", said.group(2), said.group(3)))
+                            "(T\\d+) read (\\d+) in key (\\S+) before its own append of \\2",
+                            (history, said) -> sawFirst(history, said.group(1), said.group(3), said.group(2), "")
+                                    && did(history, said.group(1), "append", said.group(3), said.group(2)))
                     .add(
-                            "(T\\d+) read key (\\S+) as " + value
-                                    + ", which does not agree with what it had read and appended itself: .*",
+                            "(T\\d+) read key (\\S+) as " + value + ", but its own earlier reads and appends imply .*",
                             (history, said) -> did(history, said.group(1), "r", said.group(2), said.group(3)))
                     .add(
-                            "(T\\d+) appended (\\d+) to key (\\S+) before (\\d+), yet (T\\d+) read it with \\4 in it and \\2 not before that",
+                            "(T\\d+) appended (\\d+) to key (\\S+) before (\\d+), but (T\\d+) read \\4 without \\2 before it",
                             (history, said) -> did(history, said.group(1), "append", said.group(3), said.group(2))
                                     && did(history, said.group(1), "append", said.group(3), said.group(4))
                                     && sawFirst(history, said.group(5), said.group(3), said.group(4), said.group(2)))
                     .add(
-                            "(T\\d+) appended (\\d+) to key (\\S+) on top of (\\d+), which (T\\d+) appended and \\5 failed",
+                            "(T\\d+) appended (\\d+) to key (\\S+) after (\\d+), which was appended by the failed transaction (T\\d+)",
                             (history, said) -> did(history, said.group(1), "append", said.group(3), said.group(2))
                                     && did(history, said.group(5), "append", said.group(3), said.group(4))
                                     && failed(history, said.group(5))
                                     && never(history, said.group(3), said.group(2), said.group(4)))
                     .add(
-                            "(T\\d+) and (T\\d+) both read key (\\S+) (?:unset|ending in (\\d+)) and both appended to it, so one of them did not build on the other",
+                            "(T\\d+) and (T\\d+) read the same version of key (\\S+) \\((?:empty|ending in (\\d+))\\) and both appended to it",
                             (history, said) -> Stream.of(1, 2)
                                     .allMatch(one -> steps(call(history, said.group(one)))
                                             .anyMatch(step -> "r".equals(step.get(0))
@@ -196,19 +196,21 @@ class ClaimsTest {
                                                                     .matches(".*\\b" + said.group(4) + "]")))))
                     // Registers.
                     .add(
-                            "(T\\d+) read key (\\S+) as (\\S+?), which (T\\d+) wrote(?:( and \\4 failed)|( and itself overwrote))?",
+                            "(T\\d+) read key (\\S+) as (\\S+?), (?:which|(which was written by the failed transaction)"
+                                    + "|(an intermediate value that)) (T\\d+)(?: wrote(?: and then overwrote)?)?",
                             (history, said) -> did(history, said.group(1), "r", said.group(2), said.group(3))
-                                    && did(history, said.group(4), "w", said.group(2), said.group(3))
-                                    && (said.group(5) == null || failed(history, said.group(4)))
-                                    && (said.group(6) == null
-                                            || steps(call(history, said.group(4)))
+                                    && did(history, said.group(6), "w", said.group(2), said.group(3))
+                                    && (said.group(4) == null || failed(history, said.group(6)))
+                                    && (said.group(5) == null
+                                            || steps(call(history, said.group(6)))
                                                             .filter(step -> "w".equals(step.get(0))
                                                                     && said.group(2)
                                                                             .equals(step.get(1)))
                                                             .count()
                                                     > 1))
                     .add(
-                            "(T\\d+) (?:read key (\\S+) as|set key (\\S+) to) (\\S+) and (T\\d+) set it to (\\S+), which came later(?: \\(known from .*\\)|, a key being unset before anything else)",
+                            "(T\\d+) (?:read key (\\S+) as|set key (\\S+) to) (\\S+) and (T\\d+) wrote the later version (\\S+)"
+                                    + " \\((?:assuming .*|null is the initial value)\\)",
                             (history, said) -> {
                                 boolean read = said.group(2) != null;
                                 String key = read ? said.group(2) : said.group(3);
@@ -216,16 +218,18 @@ class ClaimsTest {
                                         && did(history, said.group(5), "w", key, said.group(6));
                             })
                     .add(
-                            "(T\\d+) read key (\\S+) as (\\S+?)(?: before it wrote that itself|, though by its own reads and writes it was \\S+)",
+                            "(T\\d+) read key (\\S+) as (\\S+?)(?: before its own write of that value|, but its own earlier reads and writes imply \\S+)",
                             (history, said) -> did(history, said.group(1), "r", said.group(2), said.group(3)))
                     .add(
-                            "(T\\d+) and (T\\d+) both read key (\\S+) as (\\S+) and both wrote it, so one of them did not build on the other",
+                            "(T\\d+) and (T\\d+) both read key (\\S+) as (\\S+) and both overwrote it",
                             (history, said) -> Stream.of(1, 2)
                                     .allMatch(one -> did(history, said.group(one), "r", said.group(3), said.group(4))
                                             && steps(call(history, said.group(one)))
                                                     .anyMatch(step -> "w".equals(step.get(0))
                                                             && said.group(3).equals(step.get(1)))))
-                    .add("under \\S+ the versions of key \\S+ come in a circle: .*", (history, said) -> true);
+                    .add(
+                            "adding the assumption \\S+ makes the version order of key \\S+ cyclic: .*",
+                            (history, said) -> true);
         }
     }
 }

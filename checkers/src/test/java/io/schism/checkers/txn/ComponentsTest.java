@@ -8,7 +8,7 @@ import io.schism.checkers.txn.Components.Digraph;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Components against reachability tried out. */
+/** Compares {@link Components} with brute-force reachability. */
 class ComponentsTest {
     private record Matrix(boolean[][] edges) implements Digraph {
         @Override

@@ -15,7 +15,7 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 
-/** Drawings are XML whatever the values are, and small. */
+/** Checks that diagrams are well-formed XML for any values, and bounded in size. */
 class DrawingTest {
     private static Document parse(String svg) throws Exception {
         return DocumentBuilderFactory.newInstance()
@@ -46,7 +46,7 @@ class DrawingTest {
 
         String svg = CycleDrawing.of("G0", boxes, List.of(new CycleDrawing.Arrow(499, 0, Edge.Why.WW)));
 
-        assertThat(svg).contains("… and 476 more on the way back").hasSizeLessThan(20_000);
+        assertThat(svg).contains("… and 476 more transactions").hasSizeLessThan(20_000);
         parse(svg);
     }
 

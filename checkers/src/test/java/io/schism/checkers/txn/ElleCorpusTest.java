@@ -26,25 +26,25 @@ import org.junit.jupiter.api.Named;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every recorded transactional history in the corpus, with every set of options that it was recorded under. */
+/** Compares the checkers with Elle's results for every transactional history and option set in the corpus. */
 class ElleCorpusTest {
     private static final Path CORPUS = Path.of("..", "..", "shared", "corpus");
 
-    /** File to what we answer instead of Elle, and why. */
+    /** The files for which the expected result differs from Elle's, with the reason. */
     private static final Map<String, Expected> DIFFERENT = Map.of(
             "elle/list-append-unfindable-g-single.jsonl",
             new Expected(
                     "invalid",
                     List.of("G-single-item"),
                     List.of("consistent-view", "repeatable-read"),
-                    "Elle gives up after a second and says only that some cycle breaks snapshot isolation; we find the cycle with one"
-                            + " anti-dependency that the test is named after"),
+                    "Elle times out after a second and reports only that some cycle violates snapshot isolation;"
+                            + " this checker finds the G-single cycle that the test is named after"),
             "elle/file-huge-scc.jsonl",
             new Expected(
                     "invalid",
                     List.of("G-single-item-realtime"),
                     List.of("strong-snapshot-isolation"),
-                    "Elle gives up after a second with the cycle it has by then; we find one of the worse class that breaks the model it names"));
+                    "Elle times out after a second and reports its best cycle so far; this checker finds a more severe one"));
 
     record Expected(String verdict, List<String> anomalies, List<String> not, String reason) {}
 
@@ -52,7 +52,7 @@ class ElleCorpusTest {
 
     static Stream<Named<Row>> rows() throws IOException {
         if (!Files.isDirectory(CORPUS)) {
-            // One that is skipped and says why: nobody hears of a source of rows that gives up.
+            // Return a placeholder that is skipped with a reason; an aborted argument source is not reported.
             return Stream.of(Named.of("all", new Row("", "", Map.of())));
         }
         List<Named<Row>> rows = new ArrayList<>();
@@ -102,7 +102,7 @@ class ElleCorpusTest {
                 .isEqualTo(new TreeSet<Object>((List<?>) Objects.requireNonNull(expectedNot)));
     }
 
-    /** Elle's tests of single rules: was there such a case, whatever the rest? */
+    /** Handles Elle's tests of a single rule, which record only whether that anomaly is present. */
     private static void cases(Row row, History history) {
         String rule = String.valueOf(row.check().get("cases"));
         IsolationOptions options = IsolationOptions.builder().build();
@@ -154,7 +154,7 @@ class ElleCorpusTest {
                 : new String[0];
     }
 
-    /** In one of Elle's tests process 0 invokes twice before it completes: give every invocation a process of its own there. */
+    /** Reads a history. In one of Elle's tests process 0 has two pending invocations, so each gets its own process. */
     private static History read(Path file) throws IOException {
         if (!file.endsWith("rw-register-checker-test-initial-state.jsonl")) {
             return HistoryReader.read(file);

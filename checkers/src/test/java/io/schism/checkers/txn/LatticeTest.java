@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What anomalies say about models, against what Elle says ({@code consistency_model_test.clj} and the corpus). */
+/** Compares the models that each anomaly violates with Elle's ({@code consistency_model_test.clj} and the corpus). */
 class LatticeTest {
     @ParameterizedTest
     @CsvSource({

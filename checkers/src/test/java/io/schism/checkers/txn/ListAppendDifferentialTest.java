@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The checker against the definitions, tried out one by one, on many small random histories. */
+/** Compares {@link ListAppend} with a brute-force implementation on many small random histories. */
 class ListAppendDifferentialTest {
     private static final int HISTORIES = 10_000;
     private static final Budget BUDGET = Budget.ofDefaults();

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each anomaly of lists: convicted where it is, and the same transactions without it pass. */
+/** Checks that each list-append anomaly is detected, and that a control history without it is valid. */
 class ListAppendTest {
     private static final Budget BUDGET = Budget.ofDefaults();
 
@@ -170,10 +170,21 @@ class ListAppendTest {
         Evidence evidence = result.evidence().get(0);
         assertThat(evidence.explanation())
                 .contains("T1 = process 1, operations 1 and 3: r x null, r y [1]")
-                .contains("T1 came before T2, because T1 read key x as null and so did not see T2's append of 1")
-                .contains("Yet T2 came before T1, because T1 read key y as [1], which ends in an append of T2");
+                .contains("T1 came before T2, because T1 read key x as null and so did not observe T2's append of 1")
+                .contains("However, T2 came before T1, because T1 read key y as [1], which ends with T2's append");
         assertThat(evidence.details()).containsEntry("steps", List.of("rw", "wr"));
         assertThat(evidence.operations()).hasSize(4);
+    }
+
+    @Test
+    void doesNotClaimThatAReadMissedAnElementThatItContains() {
+        CheckResult result = ListAppend.ofDefaults()
+                .check(TxnHistory.concurrent("ax1", "ax2 ay1", "ax3", "rx[1,2,3]", "rx[2,1] ry[1]"), BUDGET);
+
+        assertThat(result.evidence())
+                .extracting(Evidence::explanation)
+                .anySatisfy(text -> assertThat(text)
+                        .contains("as [2 1], but in the longest read its last element precedes T2's append of 2"));
     }
 
     @Test
@@ -221,8 +232,7 @@ class ListAppendTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(result.reason())
-                .isEqualTo("value 1 was appended to key x more than once; "
-                        + "the inference needs every append to a key to be of a value of its own");
+                .isEqualTo("value 1 was appended to key x more than once; " + "appended values must be unique per key");
     }
 
     @Test
@@ -231,7 +241,8 @@ class ListAppendTest {
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason())
-                .startsWith("internal; not read-atomic; not looked at further: value 1 was appended");
+                .startsWith("internal (violates read-atomic): T1 read key y as null")
+                .contains("(the check stopped early: value 1 was appended");
     }
 
     @Test
@@ -243,7 +254,7 @@ class ListAppendTest {
         CheckResult result = ListAppend.ofDefaults().check(history, BUDGET);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).startsWith("operation 1: read is no transaction");
+        assertThat(result.reason()).startsWith("operation 1: read is not a transaction");
     }
 
     @Test
@@ -295,8 +306,8 @@ class ListAppendTest {
     @Test
     void refusesNamesThatItDoesNotKnow() {
         assertThatThrownBy(() -> IsolationOptions.builder().consistencyModels("serialisable"))
-                .hasMessageStartingWith("consistency model \"serialisable\" is not known; take one of");
+                .hasMessageStartingWith("unknown consistency model \"serialisable\"; use one of");
         assertThatThrownBy(() -> IsolationOptions.builder().anomalies("G3"))
-                .hasMessageStartingWith("anomaly \"G3\" is not known; take one of");
+                .hasMessageStartingWith("unknown anomaly \"G3\"; use one of");
     }
 }

@@ -14,9 +14,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The definitions, written down as they are and tried out one by one: every pair of transactions, every cycle. For small histories. */
+/**
+ * A brute-force reference implementation that examines every pair of transactions and enumerates every cycle. Suitable
+ * only for small histories.
+ */
 final class NaiveIsolation {
-    /** A transaction with everything that is known of it. */
+    /** A transaction with its outcome and history indices. */
     record Txn(int number, int process, Operation.Type outcome, int invoked, int completed, List<List<?>> mops) {
         boolean ok() {
             return outcome == Operation.Type.OK;
@@ -56,7 +59,7 @@ final class NaiveIsolation {
         this.data = new Edge.Why[txns.size()][txns.size()];
     }
 
-    /** The classes of all cycles in a history of lists. */
+    /** Returns the classes of all cycles in a list-append history. */
     static Set<String> listCycles(History history, Order order) {
         NaiveIsolation naive = new NaiveIsolation(history, order);
         naive.listEdges();
@@ -64,7 +67,11 @@ final class NaiveIsolation {
         return naive.cycles;
     }
 
-    /** The classes of all cycles in a history of registers; {@code later} holds pairs {@code key, value, later value} beyond "unset comes first". */
+    /**
+     * Returns the classes of all cycles in a register history.
+     *
+     * @param later the known version order as {@code [key, value, later value]} triples; null always comes first
+     */
     static Set<String> registerCycles(History history, Order order, Set<List<?>> later) {
         NaiveIsolation naive = new NaiveIsolation(history, order);
         naive.registerEdges(later);
@@ -76,7 +83,10 @@ final class NaiveIsolation {
         return new NaiveIsolation(history, Order.NONE).txns;
     }
 
-    /** True when some order of the transactions that respects real time explains every read; each unknown one may or may not be in it. */
+    /**
+     * Returns whether some serial order that respects real time explains every read. Each indeterminate transaction may
+     * be included or omitted.
+     */
     static boolean strictSerializable(History history, boolean lists) {
         NaiveIsolation naive = new NaiveIsolation(history, Order.REALTIME);
         return naive.place(new LinkedHashSet<>(), new LinkedHashMap<>(), lists);
@@ -200,7 +210,9 @@ final class NaiveIsolation {
         return list.isEmpty() ? null : list.get(list.size() - 1);
     }
 
-    /** The value with which a transaction first met a key, when that was a read; {@code Optional}-like list of none or one. */
+    /**
+     * Returns the value of a transaction's external read of a key as a list of at most one element, which may be null.
+     */
     static List<@Nullable Object> externalRead(Txn txn, Object key) {
         List<@Nullable Object> found = new ArrayList<>();
         for (List<?> mop : txn.mops()) {
@@ -214,7 +226,7 @@ final class NaiveIsolation {
         return found;
     }
 
-    /** The value that a transaction left in a key, or null. */
+    /** Returns the value of a transaction's final write to a key, or null. */
     static @Nullable Object externalWrite(Txn txn, Object key) {
         Object value = null;
         for (List<?> mop : txn.mops()) {

@@ -19,14 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Rows that were there before the run: what they held comes before every write, as null does where there were none. */
+/** Checks histories whose keys have non-null initial values. Like null, an initial value precedes every write. */
 class PreloadedRowsTest {
     private static final int HISTORIES = 1_000;
     private static final Budget BUDGET = Budget.ofDefaults();
     private static final IsolationOptions SERIALIZABLE =
             IsolationOptions.builder().consistencyModels("serializable").build();
 
-    /** The rows hold 9 before the run; second a history with the anomaly, third one without. */
+    /** Returns a name, options, an anomalous history and a control history. The initial value is 9. */
     static Stream<Arguments> registers() {
         return Stream.of(
                 Arguments.of(
@@ -71,8 +71,7 @@ class PreloadedRowsTest {
         CheckResult result = new RwRegister(SERIALIZABLE).check(TxnHistory.concurrent("wx1 wy1", "rx9 ry1"), BUDGET);
 
         assertThat(result.reason())
-                .contains(
-                        "T1 read key x as 9 and T2 set it to 1, which came later, as 9 was there before the first write");
+                .contains("T1 read key x as 9 and T2 wrote the later version 1 (9 is the initial value)");
     }
 
     @Test
@@ -90,10 +89,10 @@ class PreloadedRowsTest {
         assertThat(new RwRegister(zero)
                         .check(TxnHistory.sequential("rx0", "wx0", "rx0"), BUDGET)
                         .reason())
-                .contains("value 0 was written to key x, which began with it");
+                .contains("value 0 was written to key x, but is also its initial value");
     }
 
-    /** Whatever is found in a history of unset keys is found when these keys held something, and nothing else. */
+    /** Replacing the initial null of every key with a value must not change the verdict. */
     @Test
     void areJudgedAsUnsetKeysAre() {
         int invalid = 0;
@@ -118,7 +117,7 @@ class PreloadedRowsTest {
         return expected.verdict() == Verdict.INVALID ? 1 : 0;
     }
 
-    /** The same answer where every key held 900 before, or a list of that alone. */
+    /** Rewrites an operation as if every key had started with 900, or with the list {@code [900]}. */
     private static Operation preloaded(Operation operation) {
         if (operation.type() != Operation.Type.OK || !(operation.value() instanceof List<?> transaction)) {
             return operation;

@@ -12,8 +12,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Small histories in which nearly anything can have happened: every key has an order of its writes, every read sees some version, and
- * transactions overlap as they like. Most are not serializable.
+ * Generates small, mostly non-serializable histories. Each key has a random version order, each read returns a random
+ * version, and transactions overlap arbitrarily.
  */
 final class RandomHistory {
     private static final List<String> KEYS = List.of("x", "y");
@@ -32,12 +32,12 @@ final class RandomHistory {
 
     private record Txn(int process, Operation.Type outcome, List<Mop> mops) {}
 
-    /** A history of lists; {@code readAtEnd} adds a last transaction that reads every key. */
+    /** Generates a list-append history. {@code readAtEnd} adds a final transaction that reads every key. */
     static History lists(long seed, int most, boolean unknown, boolean readAtEnd) {
         return new RandomHistory(seed, true).make(most, unknown, readAtEnd);
     }
 
-    /** A history of registers. */
+    /** Generates a register history. */
     static History registers(long seed, int most, boolean unknown) {
         return new RandomHistory(seed, false).make(most, unknown, false);
     }

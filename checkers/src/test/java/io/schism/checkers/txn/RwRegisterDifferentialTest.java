@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The checker against the definitions, tried out one by one, on many small random histories, under every assumption on versions. */
+/**
+ * Compares {@link RwRegister} with a brute-force implementation on many small random histories, under each assumption
+ * about the version order.
+ */
 class RwRegisterDifferentialTest {
     private static final int HISTORIES = 4_000;
     private static final Budget BUDGET = Budget.ofDefaults();
@@ -110,7 +113,7 @@ class RwRegisterDifferentialTest {
     @ParameterizedTest
     @ValueSource(ints = {0, WFR | LINEARIZABLE})
     void evidenceAloneShowsTheAnomaly(int assumptions) {
-        // The writer of a value may be left out of the evidence, and the value was still not there before.
+        // The evidence may omit the writer of a value, which must not be mistaken for the initial value.
         RwRegister alone = new RwRegister(
                 options(Order.REALTIME, assumptions).emptyAtStart(true).build());
         for (long seed = 0; seed < HISTORIES / 4; seed++) {
@@ -128,7 +131,7 @@ class RwRegisterDifferentialTest {
         }
     }
 
-    /** The order of versions by the definitions: every assumption in turn, left out where it leads to a circle. */
+    /** The reference version order. Applies each assumption in turn and drops those that create a cycle. */
     private static final class Versions {
         private final Set<List<?>> later = new HashSet<>();
         private boolean cyclic;
@@ -217,7 +220,7 @@ class RwRegisterDifferentialTest {
             return takeWrite ? wrote : read.get(0);
         }
 
-        /** True when some key's versions, unset before all others, are in no order. */
+        /** Returns whether some key's version order is cyclic, given that null precedes all other versions. */
         private static boolean circular(Set<List<?>> pairs) {
             List<List<?>> open = new ArrayList<>(pairs);
             boolean more = true;

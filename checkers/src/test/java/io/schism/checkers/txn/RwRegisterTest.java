@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each anomaly of registers: convicted where it is, and the same transactions without it pass. */
+/** Checks that each register anomaly is detected, and that a control history without it is valid. */
 class RwRegisterTest {
     private static final Budget BUDGET = Budget.ofDefaults();
     private static final IsolationOptions ASSUMING =
@@ -170,8 +170,8 @@ class RwRegisterTest {
         assertThat(listed(result, "anomalies")).contains("cyclic-versions");
         assertThat(listed(result, "sources")).containsExactly("wfr-keys");
         assertThat(result.evidence().get(0).contradiction())
-                .isEqualTo(
-                        "under sequential-keys the versions of key x come in a circle: 1 before 2 (T1 and T2), 2 before 1 (T3 and T4)");
+                .isEqualTo("adding the assumption sequential-keys makes the version order of key x cyclic:"
+                        + " 1 before 2 (T1 and T2), 2 before 1 (T3 and T4)");
     }
 
     @Test
@@ -186,7 +186,8 @@ class RwRegisterTest {
 
         assertThat(listed(plain, "anomalies")).containsExactly("no-version-order");
         assertThat(listed(result, "anomalies")).containsExactly("G-single-item");
-        assertThat(result.evidence().get(0).explanation()).contains("which came later (known from transaction-order)");
+        assertThat(result.evidence().get(0).explanation())
+                .containsPattern("wrote the later version \\d+ \\(assuming transaction-order\\)");
     }
 
     @ParameterizedTest

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Stores whose isolation is known: what they keep must pass, what they do not keep must be convicted (the red gate), and what does
- * not change the meaning of a history must not turn a pass into a conviction.
+ * Checks simulated stores with known isolation levels. The model that a store guarantees must pass, stronger models
+ * must fail, and transformations that preserve a history's meaning must not make it invalid.
  */
 class SimulatedStoreTest {
     private static final int SEEDS = 150;
@@ -109,7 +109,7 @@ class SimulatedStoreTest {
         }
     }
 
-    /** Other processes, keys that are lists, values that are words. */
+    /** Renumbers the processes, turns keys into lists and turns values into strings. */
     private static History renamed(History history, IntUnaryOperator processes) {
         List<Operation> operations = new ArrayList<>();
         for (Operation operation : history.operations()) {
@@ -139,7 +139,7 @@ class SimulatedStoreTest {
         return value == null ? null : "v" + value;
     }
 
-    /** Every invocation one place earlier and every completion one place later, where that keeps each process in order. */
+    /** Swaps each invocation with a directly preceding completion of another process, which widens both intervals. */
     private static History widened(History history) {
         List<Operation> operations = new ArrayList<>(history.operations());
         for (int i = 1; i < operations.size(); i++) {

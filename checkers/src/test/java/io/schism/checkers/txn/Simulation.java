@@ -12,17 +12,17 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory with a known isolation level, driven by several sessions at once. */
+/** Simulates concurrent sessions on an in-memory store with a known isolation level. */
 final class Simulation {
-    /** How the store isolates transactions. */
+    /** The isolation level of the store. */
     enum Level {
         /** One transaction at a time. */
         STRICT("strict-serializable"),
-        /** One at a time, but transactions that only read may see an old state. */
+        /** Serial execution, but read-only transactions may read a stale state. */
         STALE_READS("serializable"),
-        /** A snapshot at the beginning, the first to commit wins. */
+        /** Reads use a snapshot taken at the start, and the first committer wins. */
         SNAPSHOT("strong-snapshot-isolation"),
-        /** Every read sees what is committed by then; a key that is being written is locked, and who meets the lock gives up. */
+        /** Each read sees the latest committed state. Writes lock their key, and a lock conflict aborts. */
         READ_COMMITTED("strong-read-committed"),
         /** Every write is visible at once. */
         READ_UNCOMMITTED("");
@@ -33,7 +33,7 @@ final class Simulation {
             this.keeps = keeps;
         }
 
-        /** The strongest consistency model that holds. */
+        /** Returns the strongest consistency model that this level guarantees. */
         String keeps() {
             return keeps;
         }
@@ -57,7 +57,7 @@ final class Simulation {
         states.add(new HashMap<>());
     }
 
-    /** A transaction that runs. */
+    /** A transaction in progress. */
     private static final class Running {
         final int process;
         final List<List<@Nullable Object>> asked = new ArrayList<>();
@@ -72,9 +72,9 @@ final class Simulation {
     }
 
     /**
-     * A history.
+     * Generates a history.
      *
-     * @param unknown share of the transactions of which the client never hears
+     * @param unknown the probability that a committed transaction is recorded as indeterminate
      */
     static History run(long seed, Level level, boolean lists, int sessions, int transactions, double unknown) {
         return new Simulation(seed, level, lists, unknown).run(sessions, transactions);

@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Histories of transactions in short. A line is a process, a sign and micro-operations: {@code >} invokes, {@code +} is ok, {@code -} fail,
- * {@code ?} info. {@code ax1} appends 1 to x, {@code wx1} writes it, {@code rx} reads and got nil, {@code rx1} got 1, {@code rx[1,2]} got a list.
+ * Builds transaction histories from a compact notation. A line has a process, a type and micro-operations. The types
+ * are {@code >} (invoke), {@code +} (ok), {@code -} (fail) and {@code ?} (info). {@code ax1} appends 1 to x and
+ * {@code wx1} writes 1 to x. {@code rx}, {@code rx1} and {@code rx[1,2]} read null, 1 and a list from x.
  */
 final class TxnHistory {
     private TxnHistory() {}
@@ -42,7 +43,7 @@ final class TxnHistory {
         return History.of(operations);
     }
 
-    /** TransactionTable one after another, each by a process of its own, so that only data orders them but for real time. */
+    /** Runs the transactions one after another, each in its own process, so there are no process edges. */
     static History sequential(String... transactions) {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < transactions.length; i++) {
@@ -52,7 +53,7 @@ final class TxnHistory {
         return of(lines.toArray(String[]::new));
     }
 
-    /** TransactionTable all at the same time. */
+    /** Runs all transactions concurrently, each in its own process. */
     static History concurrent(String... transactions) {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < transactions.length; i++) {

@@ -144,7 +144,7 @@ class VersionOrderTest {
 
             CheckResult result = check(level.model(), history, lists);
 
-            if (result.reason().startsWith("no transaction could be related")) {
+            if (result.reason().startsWith("nothing was checked")) {
                 continue;
             }
             boolean holds = BruteForceIsolation.holds(level.model(), history, lists);
@@ -180,7 +180,7 @@ class VersionOrderTest {
 
         assertThat(check(level.model(), history, false).verdict()).isEqualTo(Verdict.VALID);
         assertThat(check("strong-session-snapshot-isolation", history, false).reason())
-                .contains("the reads of 3 transactions");
+                .contains("no version order of 3 transactions");
     }
 
     @ParameterizedTest

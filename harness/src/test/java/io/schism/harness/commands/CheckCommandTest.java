@@ -63,7 +63,9 @@ class CheckCommandTest {
         assertThat(run.exit()).isEqualTo(1);
         assertThat(run.out().lines().toList()).hasSize(2).satisfies(lines -> {
             assertThat(lines.get(0)).startsWith("invalid ");
-            assertThat(lines.get(1)).startsWith("    duplicate-id: identifier 1 was handed out");
+            assertThat(lines.get(1))
+                    .startsWith("    duplicate-id: Duplicate ID: generate")
+                    .contains("returned 1, which");
         });
     }
 
@@ -104,7 +106,7 @@ class CheckCommandTest {
                     .startsWith("{\"path\":")
                     .contains(
                             "\"verdict\":\"invalid\"",
-                            "\"reason\":\"identifier 1",
+                            "\"reason\":\"Duplicate ID: generate",
                             "\"millis\":",
                             "\"operations\":2",
                             "\"anomalies\":[\"duplicate-id\"]",
@@ -296,11 +298,11 @@ class CheckCommandTest {
         CommandRun ofFile = CommandRun.of("check", bad, "--workload", "unique-ids", "--report", page.toString());
 
         assertThat(ofFile.exit()).isEqualTo(1);
-        assertThat(page).content().contains("<html", "identifier 1 was handed out", "--report");
+        assertThat(page).content().contains("<html", "Duplicate ID: generate", "returned 1, which", "--report");
         CommandRun ofRun = CommandRun.of("check", run("unique-ids", BAD).toString(), "--report", page.toString());
 
         assertThat(ofRun.exit()).isEqualTo(1);
-        assertThat(page).content().contains("<html", "identifier 1 was handed out");
+        assertThat(page).content().contains("<html", "Duplicate ID: generate", "returned 1, which");
     }
 
     private Path run(String workload, String history) throws IOException {

@@ -96,7 +96,7 @@ class CheckVerdictsTest {
     @CsvSource(delimiter = '|', textBlock = """
             --model register          | 0 write [0 4] -> [0 4]; 0 write [1 2] -> [1 2]; 0 read [0 nil] -> [0 4]        | operation 4, so the values hold keys; add --independent
             --model list-append       | 0 txn [0 [[:r 1 nil]]] -> [0 [[:r 1 nil]]]                                     | operation 0, so the values hold keys; add --independent
-            --budget 60s              | 0 add 10 -> 10; 0 add 11 -> 11; 1 read nil -> !                                | the set was never read
+            --budget 60s              | 0 add 10 -> 10; 0 add 11 -> 11; 1 read nil -> !                                | no read of the set succeeded
             --model set               | 0 add 10 -> 10; 1 read nil -> !                                                | no read succeeded
             --model set               | 0 add 10 -> 10                                                                 | the history has no read
             --model register          | 0 write 1 -> ?; 1 read nil -> nil                                              | no write succeeded
@@ -106,8 +106,8 @@ class CheckVerdictsTest {
             --workload counter        | 0 inc nil -> nil; 0 read nil -> 1                                              | inc is not an operation of
             --model set-full          | 0 add 1 -> 1; 0 remove 1 -> 1; 0 read nil -> []                                | remove is not an operation of
             --model final-set         | 0 add 1 -> 1; 0 remove 1 -> 1; 0 read nil -> []                                | remove is not an operation of
-            --model set-full          | 0 add nil -> 7; 0 read nil -> [7]                                              | operation 0 (invoke add): an add needs an element
-            --model final-set         | 0 add nil -> 7; 0 read nil -> [7]                                              | operation 0 (invoke add): an add needs an element
+            --model set-full          | 0 add nil -> 7; 0 read nil -> [7]                                              | operation 0 (invoke add): an add requires a non-null element
+            --model final-set         | 0 add nil -> 7; 0 read nil -> [7]                                              | operation 0 (invoke add): an add requires a non-null element
             --model total-queue       | 0 enqueue 1 -> 1; 0 purge nil -> nil; 0 dequeue nil -> nil                     | purge is not an operation of
             --model bank              | 0 read nil -> {0 5}; 0 deposit {:to 0} -> nil; 0 read nil -> {0 6}             | deposit is not an operation of
             --model rw-register --independent | 0 txn [[:w 1 2] [:w 2 2]] -> [[:w 1 2] [:w 2 2]]                       | operation 0 (txn) has the value

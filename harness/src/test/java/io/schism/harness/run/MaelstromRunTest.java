@@ -57,7 +57,7 @@ class MaelstromRunTest {
 
         RunOutcome careless = run(program, "careless", "unique-ids");
         assertThat(careless.result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(careless.result().reason()).contains("identifier", "at n0", "at n1");
+        assertThat(careless.result().reason()).contains("Duplicate ID", "on n0", "on n1");
     }
 
     @Test
@@ -270,13 +270,13 @@ class MaelstromRunTest {
     /** Programs and their right results, which lie beside the repository. */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "01-hub-n0, broadcast, 3, VALID, all 3 readers",
+        "01-hub-n0, broadcast, 3, VALID, 3 final reads",
         "02-dead-but-valid, lin-kv, 1, UNKNOWN, no operation succeeded after",
         "04-error-13, broadcast, 1, VALID, IndexError: list index out of range",
-        "05-slow-answers, echo, 1, VALID, repeat the request",
-        "07-wrong-node-named, broadcast, 11, INVALID, at n10 lacks",
+        "05-slow-answers, echo, 1, VALID, echoed the request",
+        "07-wrong-node-named, broadcast, 11, INVALID, Missing element: final read on n10 at",
         "08-panic-without-reason, echo, 1, INVALID, ReferenceError: leader is not defined",
-        "10-cas-without-from, unique-ids, 1, VALID, identifiers differ"
+        "10-cas-without-from, unique-ids, 1, VALID, no duplicates in"
     })
     void judgesTheSharedPrograms(String name, String workload, int nodes, Verdict verdict, String words)
             throws IOException {
