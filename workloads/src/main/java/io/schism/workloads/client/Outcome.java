@@ -79,7 +79,8 @@ public record Outcome(
      * <table>
      * <caption>Outcome by error and operation</caption>
      * <tr><th>error</th><th>read-only operation</th><th>other operation</th></tr>
-     * <tr><td>{@link StoreException} that is {@link StoreException#definite definite}</td><td>fail</td><td>fail</td></tr>
+     * <tr><td>{@link StoreException} that is {@link StoreException#definite definite}</td>
+     *     <td>fail</td><td>fail</td></tr>
      * <tr><td>any other {@link StoreException}</td><td>fail</td><td>info</td></tr>
      * <tr><td>any other exception</td><td>info</td><td>info</td></tr>
      * </table>
