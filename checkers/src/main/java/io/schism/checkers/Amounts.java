@@ -55,6 +55,11 @@ public final class Amounts {
         return (perSecond < 10 ? String.format(Locale.ROOT, "%.1f", perSecond) : count(Math.round(perSecond))) + "/s";
     }
 
+    /** Returns {@code " at 4.124 s"} for use in a message, or an empty string if the history has no timestamps. */
+    public static String at(long nanos) {
+        return nanos < MILLI ? "" : " at " + moment(nanos);
+    }
+
     private static String digits(double amount) {
         int decimals = amount < 10 ? 2 : amount < 100 ? 1 : 0;
         return String.format(Locale.ROOT, "%." + decimals + "f", amount);

@@ -1,5 +1,6 @@
 package io.schism.checkers.election;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -17,13 +18,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * At most one leader a term, and no node's term goes back (election safety and the growth of terms: Ongaro and Ousterhout, <i>In search of an
- * understandable consensus algorithm</i>, 2014, figure 3 and section 5.1).
+ * Checks that each term has at most one leader and that no node's term decreases (Ongaro and Ousterhout, <i>In search
+ * of an understandable consensus algorithm</i>, 2014, figure 3 and section 5.1).
  *
- * <p>Operations: any name; each {@code ok} with a map {@code {"term": n, "leader": name-or-null, "node": who-says-so}} is an observation. Without
- * {@code node} it is left out of the second rule, with a null {@code leader} out of the first. Each key is an election of its own.
- * {@code info} and {@code fail} observe nothing. Anomalies: {@code two-leaders} and {@code term-went-back} (an observation of a node began after
- * another of the same node had ended that showed a greater term). One pass; ignores the budget.
+ * <p>Operations may have any name. Each {@code ok} completion with a value {@code {"term": n, "leader": name-or-null,
+ * "node": reporting-node}} is an observation; {@code info} and {@code fail} completions are ignored. The first rule
+ * skips observations without a leader, and the second skips those without a node. Each key is a separate election.
+ *
+ * <p>The anomalies are {@code two-leaders} and {@code term-went-back}: a node reported a lower term than in a call that
+ * had already completed. Runs in one pass and ignores the budget.
  */
 public final class Election implements Checker {
     private static final String NAME = "election";
@@ -70,7 +73,7 @@ public final class Election implements Checker {
         return findings.result(
                 details,
                 leaders.isEmpty() ? "no leader was observed" : null,
-                "each of " + leaders.size() + " terms had one leader, and no term went back");
+                "one leader per term in " + Amounts.count(leaders.size(), "term") + ", and no term decreased");
     }
 
     private static void leads(
@@ -80,7 +83,7 @@ public final class Election implements Checker {
             Object other = known.keySet().iterator().next();
             findings.add(
                     "two-leaders",
-                    "term " + term(history.get(position)) + " has two leaders, " + other + " and " + leader,
+                    "Two leaders in term " + term(history.get(position)) + ": " + other + " and " + leader,
                     both(history, first, position),
                     Map.of("leaders", List.copyOf(known.keySet())));
         }
@@ -93,12 +96,15 @@ public final class Election implements Checker {
             Voter voter,
             NavigableMap<Integer, Long> risen,
             Findings findings) {
-        // The highest term that was told before this one was asked for, whatever was told while it was under way.
+        // Compare with the highest term returned before this call was invoked. Concurrent calls do not count.
         Map.Entry<Integer, Long> before = risen.floorEntry(history.pairOf(position));
         if (before != null && term < before.getValue()) {
             findings.add(
                     "term-went-back",
-                    "node " + voter.node() + " was in term " + before.getValue() + " and later in term " + term,
+                    "Term decreased: " + voter.node() + " reported term " + term
+                            + Amounts.at(history.get(position).time()) + ", but had already reported term "
+                            + before.getValue()
+                            + Amounts.at(history.get(before.getKey()).time()),
                     both(history, before.getKey(), position),
                     Map.of());
         }

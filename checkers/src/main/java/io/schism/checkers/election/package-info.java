@@ -1,4 +1,7 @@
-/** Elections: {@link io.schism.checkers.election.Election} asks for at most one leader a term, and terms that never go back. */
+/**
+ * Checks leader election: at most one leader per term, and terms never decrease. See
+ * {@link io.schism.checkers.election.Election}.
+ */
 @NullMarked
 package io.schism.checkers.election;
 

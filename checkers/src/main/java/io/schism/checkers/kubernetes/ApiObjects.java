@@ -1,5 +1,6 @@
 package io.schism.checkers.kubernetes;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -23,26 +24,29 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the API servers of Kubernetes rely on. Objects change only by guarded writes, every list shows them as they were at its revision, and who
- * keeps a cache by list and watch has the same there.
+ * Checks the storage guarantees that the Kubernetes API server relies on: objects change only through conditional
+ * writes, a list is a snapshot at its revision, and a list-and-watch cache matches that snapshot.
  *
- * <p>Operations, values as maps:
+ * <p>Operation values are maps:
+ *
  * <ul>
- *   <li>{@code create}, {@code update} and {@code delete}, {@code ok} with {@code key}, {@code value} (unique; none for a deletion) and {@code revision},
- *       the last two also with {@code expected}, the revision of the object that they replaced; {@code fail} when the guard did not hold. A {@code create}
- *       with {@code life}, in milliseconds, is under a lease that lasts at least so long; nobody deletes such an object;
- *   <li>{@code list}, {@code ok} with {@code at}, its revision, and {@code objects}, by key;
- *   <li>{@code watch} and {@code cached-list}, a part of a watch in the form of {@link Watch}; a {@code cached-list} that caught up also has {@code at} and
- *       {@code objects}, as the cache had them.
+ *   <li>{@code create}, {@code update} and {@code delete} complete {@code ok} with {@code key}, a unique {@code value}
+ *       (except for a delete) and {@code revision}. Updates and deletes also have {@code expected}, the mod_revision of
+ *       the object that they replaced. They {@code fail} if the precondition does not hold. A {@code create} with
+ *       {@code life} attaches a lease with at least that TTL, in milliseconds; clients never delete such an object.
+ *   <li>{@code list} completes {@code ok} with its revision in {@code at} and with {@code objects} by key.
+ *   <li>{@code watch} and {@code cached-list} hold a segment of a watch in the format of {@link Watch}. A
+ *       {@code cached-list} that has caught up also has {@code at} and the cached {@code objects}.
  * </ul>
  *
- * <p>Anomalies: {@code stale-list}, {@code incomplete-list}, {@code mixed-list} (an object from a later revision), {@code stale-cache}, {@code missed-event}, {@code early-bookmark},
- * {@code repeated-event}, {@code wrong-event}, {@code lost-update}, {@code double-create}, {@code refused-yet-done}, {@code vanished-early}. Ignores the
- * budget.
+ * <p>The anomalies are {@code stale-list}, {@code incomplete-list}, {@code mixed-list} (an object from a later
+ * revision), {@code stale-cache}, {@code missed-event}, {@code early-bookmark}, {@code repeated-event},
+ * {@code wrong-event}, {@code lost-update}, {@code double-create}, {@code refused-yet-done} and {@code vanished-early}.
+ * Ignores the budget.
  */
 public final class ApiObjects implements Checker {
     private static final String NAME = "kubernetes";
-    /** The guarantees of watches that have a name of their own among operators. */
+    /** Maps watch guarantees to the anomaly names that Kubernetes users know. */
     private static final Map<String, String> NAMES = Map.of(
             "bookmarkable", "early-bookmark",
             "reliable", "missed-event",
@@ -65,7 +69,7 @@ public final class ApiObjects implements Checker {
         return CheckResult.compose(NAME, lists ? List.of(objects, watch) : List.of(watch, objects));
     }
 
-    /** The operation as {@link Watch} wants it. */
+    /** Converts an operation to the format of {@link Watch}. */
     private static Operation asWatched(Operation operation) {
         String f =
                 switch (operation.f()) {
@@ -91,8 +95,9 @@ public final class ApiObjects implements Checker {
         for (Evidence each : watch.evidence()) {
             boolean late = each.title().equals("reliable") && cameLater(history, each);
             String title = late ? "early-bookmark" : NAMES.getOrDefault(each.title(), "wrong-event");
-            String sentence =
-                    title.replace('-', ' ') + ": " + each.contradiction() + (late ? ", which came afterwards" : "");
+            String description =
+                    each.contradiction().substring(each.contradiction().indexOf(": ") + 2);
+            String sentence = label(title) + description + (late ? ", which it delivered later" : "");
             evidence.add(new Evidence(title, sentence, sentence, each.operations(), each.details(), each.drawing()));
         }
         String reason = evidence.isEmpty()
@@ -104,7 +109,17 @@ public final class ApiObjects implements Checker {
         return new CheckResult("watches", watch.verdict(), reason, watch.details(), evidence, List.of());
     }
 
-    /** Whether the same client was told of the missing event later on. */
+    /** Returns the prefix of a violation message, such as {@code "Stale list: "}. */
+    private static String label(String title) {
+        return switch (title) {
+            case "refused-yet-done" -> "Failed write applied: ";
+            case "vanished-early" -> "Lease expired early: ";
+            default ->
+                Character.toUpperCase(title.charAt(0)) + title.substring(1).replace('-', ' ') + ": ";
+        };
+    }
+
+    /** Returns whether the same client received the missing event later. */
     private static boolean cameLater(History history, Evidence missing) {
         Operation watched = missing.operations().get(missing.operations().size() - 1);
         return missing.details().get("revisions") instanceof List<?> revisions
@@ -114,7 +129,7 @@ public final class ApiObjects implements Checker {
                         .anyMatch(event -> revisions.contains(event.get("revision")));
     }
 
-    /** The events in the answer to a watch, in order. */
+    /** Returns the events of a watch completion, in order. */
     private static List<Map<?, ?>> events(Operation operation) {
         List<Map<?, ?>> all = new ArrayList<>();
         if (operation.value() instanceof Map<?, ?> value && value.get("responses") instanceof List<?> responses) {
@@ -127,16 +142,16 @@ public final class ApiObjects implements Checker {
         return all;
     }
 
-    /** One check of everything but the watches. */
+    /** Checks lists, writes and leases. Watches are checked by {@link Watch}. */
     private static final class Pass {
-        /** In place of a revision that nobody was told. */
+        /** Stands for a revision that no client observed. */
         private static final long UNSEEN = Long.MAX_VALUE;
 
         private final History history;
         private final Findings findings = new Findings("objects");
         private final KnownChanges known;
         private final Map<Object, Long> written;
-        /** By place: the highest revision that anybody had been told when this operation began. */
+        /** Maps each history index to the highest revision that any client had observed before that operation. */
         private final long[] told;
 
         private long lists;
@@ -172,9 +187,9 @@ public final class ApiObjects implements Checker {
             details.put("writes", writes);
             return findings.result(
                     details,
-                    lists + cachedLists == 0 ? "no list was answered" : null,
-                    lists + " lists and " + cachedLists + " lists from caches were right, and " + writes
-                            + " guarded writes");
+                    lists + cachedLists == 0 ? "no list succeeded" : null,
+                    "no violation in " + Amounts.count(lists, "list") + ", " + Amounts.count(cachedLists, "cached list")
+                            + " and " + Amounts.count(writes, "conditional write"));
         }
 
         private void judge(int place, Operation operation, Map<?, ?> value) {
@@ -186,7 +201,7 @@ public final class ApiObjects implements Checker {
                     }
                 }
                 default -> {
-                    // watches are judged apart
+                    // Watches are checked separately.
                 }
             }
         }
@@ -196,13 +211,14 @@ public final class ApiObjects implements Checker {
             cachedLists += cached ? 1 : 0;
             lists += cached ? 0 : 1;
             long at = number(value, "at");
-            String who = "process " + operation.process() + (cached ? ", from its cache," : "");
+            String who = (cached ? "cached list " : "list ") + operation.origin();
             long due = told[history.pairOf(place)];
             if (at < due) {
                 findings.add(
                         cached ? "stale-cache" : "stale-list",
-                        "stale list: " + who + " listed the objects as of revision " + at + ", although revision " + due
-                                + " had been told before",
+                        label(cached ? "stale-cache" : "stale-list") + who + " returned revision " + at
+                                + Amounts.at(operation.time()) + ", but revision " + due
+                                + " had been returned before the request was sent",
                         shown(place, value, Set.of()),
                         Map.of("revision", at));
             }
@@ -220,9 +236,9 @@ public final class ApiObjects implements Checker {
                         : found == null ? "incomplete-list" : newer ? "mixed-list" : "stale-list";
                 findings.add(
                         title,
-                        title.replace('-', ' ') + ": " + who + " listed " + object(key, found) + " as of revision " + at
-                                + ", but there was " + object(key, before.value())
-                                + (before.value() == null ? "" : ", written at " + before.revision()),
+                        label(title) + who + " returned " + object(key, found) + " for revision " + at
+                                + Amounts.at(operation.time()) + "; expected " + object(key, before.value())
+                                + (before.value() == null ? "" : " (mod_revision=" + before.revision() + ")"),
                         shown(place, value, Set.of(key)),
                         Map.of("revision", at, "key", key));
                 return;
@@ -230,7 +246,7 @@ public final class ApiObjects implements Checker {
         }
 
         private static String object(String key, @Nullable Object value) {
-            return value == null ? "no " + key : key + " = " + Literal.of(value);
+            return value == null ? "no " + key : key + "=" + Literal.of(value);
         }
 
         private void written(int place, Operation operation, Map<?, ?> value) {
@@ -238,12 +254,14 @@ public final class ApiObjects implements Checker {
             long revision = number(value, "revision");
             String key = String.valueOf(value.get("key"));
             long due = told[history.pairOf(place)];
+            String request = operation.f() + " " + key + " " + operation.origin();
+            String acknowledged = " returned revision " + revision + Amounts.at(operation.time());
             if (revision <= due) {
                 add(
                         "lost-update",
                         place,
-                        operation.f() + " of " + key + " was acknowledged at revision " + revision
-                                + ", although revision " + due + " had been told before it was sent",
+                        request + acknowledged + ", but revision " + due
+                                + " had been returned before the request was sent",
                         revision);
             }
             boolean create = operation.f().equals("create");
@@ -256,24 +274,25 @@ public final class ApiObjects implements Checker {
                     add(
                             "double-create",
                             place,
-                            "process " + operation.process() + " created " + key + " at revision " + revision
-                                    + ", but it existed since revision " + before.revision(),
+                            request + acknowledged + ", but the key already existed (mod_revision=" + before.revision()
+                                    + ")",
                             revision);
                 }
             } else if (before.value() == null || before.revision() != number(value, "expected")) {
                 add(
                         "lost-update",
                         place,
-                        "process " + operation.process() + " was allowed to " + operation.f() + " "
-                                + key + " as it was at revision " + number(value, "expected") + ", but "
+                        request + " required mod_revision=" + number(value, "expected") + " and" + acknowledged
+                                + ", but "
                                 + (before.value() == null
-                                        ? "it had been deleted"
-                                        : before.value() + " had been written at revision " + before.revision()),
+                                        ? "the key had been deleted"
+                                        : "the store held " + object(key, before.value()) + " (mod_revision="
+                                                + before.revision() + ")"),
                         revision);
             }
         }
 
-        /** A guarded write that lost, or was never sent, changes nothing. */
+        /** Checks that a failed write, whether rejected or never sent, changed nothing. */
         private void refused(int place, Operation operation, Map<?, ?> value) {
             Object wanted = value.get("value");
             Long revision = wanted == null ? null : written.get(wanted);
@@ -281,8 +300,10 @@ public final class ApiObjects implements Checker {
                 add(
                         "refused-yet-done",
                         place,
-                        operation.f() + " of " + value.get("key") + " failed (" + operation.error() + "), but " + wanted
-                                + " was written at revision " + revision,
+                        operation.f() + " " + object(String.valueOf(value.get("key")), wanted) + " "
+                                + operation.origin() + " failed"
+                                + (operation.error() == null ? "" : " (" + operation.error() + ")")
+                                + Amounts.at(operation.time()) + ", but appears at revision " + revision,
                         revision);
             }
         }
@@ -290,12 +311,12 @@ public final class ApiObjects implements Checker {
         private void add(String title, int place, String sentence, long revision) {
             findings.add(
                     title,
-                    title.replace('-', ' ') + ": " + sentence,
+                    label(title) + sentence,
                     List.of(history.get(history.pairOf(place)), history.get(place)),
                     Map.of("revision", revision));
         }
 
-        /** Objects under a lease live as long as was promised; when clocks were changed, nobody can say how long that is. */
+        /** Checks that leased objects live for their whole TTL. Skipped if the history has a clock fault. */
         private void vanished() {
             if (history.operations().stream()
                     .anyMatch(
@@ -328,15 +349,15 @@ public final class ApiObjects implements Checker {
                     add(
                             "vanished-early",
                             i,
-                            key + " was gone at revision " + end + ", at least "
-                                    + (until - toldOf.getOrDefault(key + "@" + end, until)) / 1_000_000
-                                    + " ms before its lease could end",
+                            key + " was deleted at revision " + end + ", when its lease had at least "
+                                    + Amounts.duration(until - toldOf.getOrDefault(key + "@" + end, until))
+                                    + " of its TTL left",
                             end);
                 }
             }
         }
 
-        /** The list with these objects alone. */
+        /** Returns the invocation and completion of a list, reduced to these keys. */
         private List<Operation> shown(int place, Map<?, ?> value, Set<String> keys) {
             Operation whole = history.get(place);
             Map<String, @Nullable Object> part = new LinkedHashMap<>();

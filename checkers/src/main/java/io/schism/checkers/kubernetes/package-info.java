@@ -1,4 +1,4 @@
-/** What the API servers of Kubernetes rely on: {@link io.schism.checkers.kubernetes.ApiObjects}. */
+/** Checks the storage guarantees that Kubernetes relies on; see {@link io.schism.checkers.kubernetes.ApiObjects}. */
 @NullMarked
 package io.schism.checkers.kubernetes;
 

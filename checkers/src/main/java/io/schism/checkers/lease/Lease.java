@@ -1,5 +1,6 @@
 package io.schism.checkers.lease;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -17,30 +18,35 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key lives as long as its lease: it does not die while the lease is kept alive, and outlives it by no more than the stated slack.
+ * Checks that a leased key does not disappear while its lease is alive, and does not outlive the lease by more than a
+ * given slack.
  *
- * <p>Operations, the leased key as their key: {@code grant} with {@code {"ttl": milliseconds}}, {@code ok} once the key exists under a fresh
- * lease (with {@code {"ttl": …}} when the system granted another one); {@code keep-alive}, {@code ok} when the lease was renewed, {@code fail} when
- * it was not; {@code revoke} of the lease that was granted before; {@code read}, {@code ok} with whether the key is there (null and false say that
- * it is not). Every operation
- * needs a time.
+ * <p>The key of each operation is the leased key, and every operation needs a timestamp:
  *
- * <p>One operation may be about many leases with a key each, numbered from 0: {@code grant} then also has {@code "leases"}, their number, and {@code
- * ok} completions name the exceptions: {@code {"gone": [3]}} for leases that were not renewed, {@code {"missing": [3]}} for keys that were not found.
+ * <ul>
+ *   <li>{@code grant} with {@code {"ttl": milliseconds}} is {@code ok} once the key exists under a new lease. The
+ *       completion has its own {@code ttl} if the system granted a different one.
+ *   <li>{@code keep-alive} is {@code ok} if the lease was extended, and {@code fail} if not.
+ *   <li>{@code revoke} revokes the most recently granted lease.
+ *   <li>{@code read} is {@code ok} with whether the key exists; null and false mean that it does not.
+ * </ul>
  *
- * <p>What is sure: the key is there from the completion of an {@code ok} grant, and for the time to live from the <em>invocation</em> of the grant
- * or of
- * an {@code ok} keep-alive on, unless somebody begins to revoke it or to grant it anew, and for ever if nobody knows what became of that. It is
- * gone when the time to live has passed since the <em>completion</em> of the
- * last of them, and since the completion of a revoke. An {@code info} keep-alive may have renewed the lease once more while it was alive;
- * after an {@code info} grant nothing says that the key is gone.
+ * <p>An operation may address a group of leases, numbered from 0, with one key each. The {@code grant} then gives their
+ * count in {@code "leases"}, and {@code ok} completions list the exceptions: {@code {"gone": [3]}} for leases that were
+ * not extended, and {@code {"missing": [3]}} for keys that were not found.
  *
- * <p>A leader that is cut off goes on renewing leases from its memory, and its successor does not know of that (etcd-io/etcd#18428). So completions may
- * say in which {@code "term"} and {@code "at"} which position of its history the store answered. A renewal then counts only against a read at a
- * position that was reached in the term of the renewal.
+ * <p>The key must exist from the completion of an {@code ok} grant until one TTL after the <em>invocation</em> of that
+ * grant or of an {@code ok} keep-alive. A revoke or another grant suspends this requirement from its invocation, and
+ * permanently if it is indeterminate. The key must be absent one TTL after the <em>completion</em> of the last grant or
+ * keep-alive, and after the completion of a revoke. An {@code info} keep-alive may have extended a live lease once
+ * more. After an {@code info} grant, the key is never required to be absent.
  *
- * <p>Anomalies: {@code died-early}, {@code outlived}, and {@code renewed-after-revocation}, when a leader renews a lease whose revocation was
- * acknowledged in its own term. One pass; ignores the time budget.
+ * <p>A partitioned leader keeps acknowledging keep-alives from memory, unknown to its successor (etcd-io/etcd#18428).
+ * Completions may therefore report their {@code "term"} and their revision ({@code "at"}). A keep-alive then constrains
+ * only reads at revisions that were reached in its term.
+ *
+ * <p>The anomalies are {@code died-early}, {@code outlived}, and {@code renewed-after-revocation}: a leader extended a
+ * lease whose revocation was acknowledged in its own term. Runs in one pass and ignores the time budget.
  */
 public final class Lease implements Checker {
     private static final String NAME = "lease";
@@ -50,21 +56,21 @@ public final class Lease implements Checker {
     private final LongPredicate mayOutlive;
 
     /**
-     * A checker.
+     * Creates a checker.
      *
-     * @param slack how long a key may outlive its lease; etcd renews all leases when its leader changes, so add one time to live where
-     *     leaders fall
+     * @param slack how long a key may outlive its lease. etcd restarts all TTLs on a leader change, so add one TTL if
+     *     the test causes failovers.
      */
     public Lease(Duration slack) {
         this(slack, time -> false, time -> false);
     }
 
     /**
-     * A checker that leaves out some times, in nanoseconds.
+     * Creates a checker that exempts some periods. The predicates receive times in nanoseconds.
      *
-     * @param slack as above
-     * @param mayEndEarly at which times a missing key proves nothing
-     * @param mayOutlive at which times a key that is still there proves nothing
+     * @param slack how long a key may outlive its lease
+     * @param mayEndEarly the times at which a missing key is not a violation
+     * @param mayOutlive the times at which a surviving key is not a violation
      */
     public Lease(Duration slack, LongPredicate mayEndEarly, LongPredicate mayOutlive) {
         if (slack.isNegative()) {
@@ -93,7 +99,7 @@ public final class Lease implements Checker {
                 continue;
             }
             if (operation.time() < 0) {
-                findings.unfit(operation, "it has no time, without which leases cannot be judged");
+                findings.unfit(operation, "it has no timestamp, which the lease checker requires");
                 break;
             }
             LeaseGroup group = groups.computeIfAbsent(
@@ -116,7 +122,7 @@ public final class Lease implements Checker {
         return findings.result(
                 details,
                 present + absent == 0 ? "no key was read" : null,
-                "no read of " + (present + absent) + " found a key that disappeared early or outlived its lease");
+                "no key expired early or outlived its lease in " + Amounts.count(present + absent, "key read"));
     }
 
     private void judge(History history, int position, Set<Long> missing, LeaseGroup group, Findings findings) {
@@ -136,7 +142,8 @@ public final class Lease implements Checker {
                 late.add(key);
             }
         }
-        String reader = "process " + completion.process();
+        String reader = "read " + completion.origin();
+        String when = Amounts.at(completion.time());
         if (!early.isEmpty()) {
             long left = early.stream()
                     .mapToLong(key -> key.surelyUntil(at) - completion.time())
@@ -144,8 +151,8 @@ public final class Lease implements Checker {
                     .orElse(0);
             findings.add(
                     "died-early",
-                    reader + " did not find " + group.words(completion.key(), early.size()) + " had at least "
-                            + millis(left) + " ms to live",
+                    "Lease expired early: " + reader + " did not find " + group.words(completion.key(), early.size())
+                            + when + ", with at least " + millis(left) + " ms of the TTL left",
                     early.get(0).evidence(invocation, completion),
                     Map.of("leases", (long) early.size()));
         }
@@ -156,8 +163,8 @@ public final class Lease implements Checker {
                     .orElse(0);
             findings.add(
                     "outlived",
-                    reader + " found " + group.words(completion.key(), late.size()) + " had run out at least "
-                            + millis(over) + " ms before it looked",
+                    "Lease expired late: " + reader + " still found " + group.words(completion.key(), late.size())
+                            + when + ", at least " + millis(over) + " ms after the lease had ended",
                     late.get(0).evidence(invocation, completion),
                     Map.of("leases", (long) late.size()));
         }

@@ -1,5 +1,6 @@
 package io.schism.checkers.lease;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Findings;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -10,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Leases that are granted, renewed and revoked together; most groups have one. Not thread-safe. */
+/** Leases that are granted, kept alive and revoked together. Most groups have a single lease. Not thread-safe. */
 final class LeaseGroup {
     private static final int MOST_LEASES = 100_000;
 
@@ -48,7 +49,7 @@ final class LeaseGroup {
             case "keep-alive" -> keepAlive(position, operation);
             case "revoke" -> keys.forEach(key -> key.revoke(position, operation));
             default -> {
-                // reads are judged by the checker
+                // Lease checks the reads.
             }
         }
     }
@@ -102,25 +103,24 @@ final class LeaseGroup {
             Operation invocation = history.get(history.pairOf(position));
             findings.add(
                     "renewed-after-revocation",
-                    "process " + renewal.process() + " renewed " + words(renewal.key(), leases)
-                            + " had been revoked "
+                    "Keep-alive after revocation: keep-alive " + renewal.origin() + " succeeded for "
+                            + words(renewal.key(), leases) + Amounts.at(renewal.time()) + ", but was sent "
                             + (invocation.time() - revocation.time()) / 1_000_000
-                            + " ms before; the leader was still the same",
+                            + " ms after the same leader had acknowledged the revoke",
                     List.of(revocation, invocation, renewal),
                     Map.of("leases", (long) leases));
         }
     }
 
-    /** "the key, whose lease", or "3 of the 120 keys of group 7, whose leases". */
+    /** Names the affected keys in a message: {@code key a}, or {@code 3 of the 120 keys of group 7}. */
     String words(@Nullable Object name, int count) {
         if (keys.size() == 1) {
-            return (name == null ? "the key" : "key " + name) + ", whose lease";
+            return name == null ? "the key" : "key " + name;
         }
-        return count + " of the " + keys.size() + " keys" + (name == null ? "" : " of group " + name)
-                + ", whose leases";
+        return count + " of the " + keys.size() + " keys" + (name == null ? "" : " of group " + name);
     }
 
-    /** The keys that a read did not find. */
+    /** Returns the numbers of the keys that a read did not find. */
     static Set<Long> missing(Operation read) {
         if (read.value() instanceof Map<?, ?> map && map.get("missing") instanceof List<?>) {
             return numbers(read, "missing");
@@ -141,7 +141,7 @@ final class LeaseGroup {
         return numbers;
     }
 
-    /** The time to live that an operation tells, in nanoseconds, or null. */
+    /** Returns the TTL of an operation in nanoseconds, or null if it has none. */
     private static @Nullable Long ttl(Operation operation) {
         return operation.value() instanceof Map<?, ?> map && map.get("ttl") instanceof Long millis && millis > 0
                 ? Long.valueOf(millis * 1_000_000)

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is sure and what is possible of one key and its lease so far, times in nanoseconds. Not thread-safe. */
+/** Tracks when one leased key must exist and when it may exist. Times are in nanoseconds. Not thread-safe. */
 final class LeasedKey {
     private static final long NEVER = Long.MIN_VALUE;
     private static final long FOREVER = Long.MAX_VALUE;
@@ -16,32 +16,32 @@ final class LeasedKey {
     private final Terms terms;
     private long ttl;
 
-    /** Position since which the key is surely there, {@link History#NONE} when it is not. */
+    /** The history index since which the key must exist, or {@link History#NONE}. */
     private int surelySince = History.NONE;
 
-    /** What the grant promises. Every later leader knows of it. */
+    /** The expiry time that the grant guarantees. Every later leader knows of the grant. */
     private long grantedUntil = NEVER;
 
-    /** What the last renewal promises, and the term in which it was given. */
+    /** The expiry time that the last keep-alive guarantees; {@code renewedIn} is the term of that keep-alive. */
     private long renewedUntil = NEVER;
 
     private long renewedIn;
 
-    /** The last moment at which the lease can still be alive by what completed. */
+    /** The latest time at which the lease can be alive, based on completed operations. */
     private long perhapsUntil = NEVER;
-    /** Keep-alives that are under way or unknown, each of which may renew once while the lease is alive. */
+    /** The number of pending or indeterminate keep-alives. Each may extend a live lease once. */
     private int renewalsUnknown;
-    /** Grants that are under way or unknown: the key may appear at any time. */
+    /** The number of pending or indeterminate grants. While there is one, the key may appear at any time. */
     private int grantsUnknown;
-    /** Revokes that are under way or unknown: the key may go at any time. */
+    /** The number of pending or indeterminate revokes. While there is one, the key may disappear at any time. */
     private int revokesUnknown;
-    /** Position of the last grant's invocation. */
+    /** The history index of the last grant invocation. */
     private int lastGrant = History.NONE;
-    /** Position of the last completion of a grant. */
+    /** The history index of the last grant completion. */
     private int lastGranted = History.NONE;
-    /** Position of the last invocation or completion of a revoke that may have taken effect. */
+    /** The history index of the last invocation or completion of a revoke that did not fail. */
     private int lastRevoke = History.NONE;
-    /** Whether the lease of the last grant was revoked for sure; unknown renewals cannot bring it back. */
+    /** Whether the last granted lease was definitely revoked. Indeterminate keep-alives cannot revive it. */
     private boolean revoked;
 
     private List<Operation> lastRenewal = List.of();
@@ -53,9 +53,9 @@ final class LeasedKey {
     }
 
     /**
-     * Takes note of a grant.
+     * Records the invocation or completion of a grant.
      *
-     * @param granted the time to live in nanoseconds, known when it completed
+     * @param granted the TTL in nanoseconds; null unless the grant succeeded
      */
     void grant(int position, Operation operation, @Nullable Long granted) {
         if (operation.type() == Operation.Type.INVOKE) {
@@ -75,8 +75,7 @@ final class LeasedKey {
             return;
         }
         ttl = granted;
-        // A grant or revoke that overlaps this one may have come after it, and then another lease, or none, holds
-        // the key.
+        // A concurrent grant or revoke may have been applied after this one. Then the key has another lease, or none.
         boolean alone = lastRevoke < history.pairOf(position) && lastGranted < history.pairOf(position);
         lastGranted = position;
         surelySince = alone ? position : History.NONE;
@@ -89,9 +88,9 @@ final class LeasedKey {
     }
 
     /**
-     * Takes note of a renewal.
+     * Records the invocation or completion of a keep-alive.
      *
-     * @param type what became of this lease; others of the operation may have fared otherwise
+     * @param type the outcome for this lease, which may differ from that of others in its group
      */
     void keepAlive(int position, Operation operation, Operation.Type type) {
         if (type == Operation.Type.INVOKE) {
@@ -141,25 +140,25 @@ final class LeasedKey {
         }
     }
 
-    /** Whether its revocation had been acknowledged when the operation that completes here was sent. */
+    /** Returns whether the revocation was acknowledged before the call with this completion index was invoked. */
     boolean revokedBefore(int completion) {
         return revoked && lastRevoke < history.pairOf(completion);
     }
 
-    /** Position of the last invocation or completion of a revoke. */
+    /** Returns the history index of the last invocation or completion of a revoke. */
     int lastRevoke() {
         return lastRevoke;
     }
 
     /**
-     * Whether the key must be there.
+     * Returns whether a read must find the key.
      *
-     * @param began position of the invocation that looks for it
-     * @param ended when that completed
-     * @param at position of the store's history at which it looked, or 0 when that is not known
+     * @param began the history index of the read's invocation
+     * @param ended the time of its completion
+     * @param at the revision that it read, or 0 if unknown
      */
     boolean surelyThere(int began, long ended, long at) {
-        // A grant that is under way may put the key under an older lease, and a late revoke may hit a newer one.
+        // A pending grant may attach the key to an older lease, and a delayed revoke may hit a newer one.
         return grantsUnknown == 0
                 && revokesUnknown == 0
                 && surelySince != History.NONE
@@ -167,17 +166,20 @@ final class LeasedKey {
                 && ended < surelyUntil(at);
     }
 
-    /** Whether the key must be gone, slack included, for an operation that began at this time; asked when it has ended. */
+    /**
+     * Returns whether a read invoked at this index and time must not find the key, allowing for the slack. Call it when
+     * the read has completed.
+     */
     boolean surelyGone(int began, long time) {
         return perhapsUntil != NEVER && lastGrant < began && time > perhapsUntil() + slack;
     }
 
-    /** Until when it surely lives, for somebody who looks at this position of the store's history. */
+    /** Returns the time until which a read at this revision must find the key. */
     long surelyUntil(long at) {
         return terms.reached(renewedIn, at) ? Math.max(grantedUntil, renewedUntil) : grantedUntil;
     }
 
-    /** The last moment at which the lease can be alive, unknown renewals included. */
+    /** Returns the latest time at which the lease can be alive, including indeterminate keep-alives. */
     long perhapsUntil() {
         if (grantsUnknown > 0) {
             return FOREVER - slack;
@@ -185,7 +187,7 @@ final class LeasedKey {
         return revoked ? perhapsUntil : perhapsUntil + renewalsUnknown * (ttl + slack);
     }
 
-    /** The last renewal and the read that contradicts it. */
+    /** Returns the last grant or keep-alive, followed by the offending read. */
     List<Operation> evidence(Operation invocation, Operation completion) {
         List<Operation> shown = new ArrayList<>(lastRenewal);
         shown.add(invocation);

@@ -5,11 +5,11 @@ import io.schism.checkers.history.Operation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** In which term the store reached which position of its history, as far as its answers say so. Not thread-safe. */
+/** Tracks the highest revision that responses report for each term. Not thread-safe. */
 final class Terms {
     private static final long UNCLEAR = -1;
 
-    /** By term: the highest position at which an answer was given in it. */
+    /** Maps each term to the highest revision of any response in that term. */
     private final Map<Long, Long> reached = new HashMap<>();
 
     private long renewedByOldLeaders;
@@ -22,12 +22,12 @@ final class Terms {
         }
     }
 
-    /** Whether what was true at this position had come about in this term or before; terms only grow with positions. */
+    /** Returns whether the store reached a revision in this term or an earlier one. Terms grow with revisions. */
     boolean reached(long term, long position) {
         return term == 0 || (position > 0 && reached.getOrDefault(term, 0L) >= position);
     }
 
-    /** A leader that did not know that it was deposed renewed leases that had been revoked. */
+    /** Counts a keep-alive of revoked leases that a stale leader acknowledged. */
     void renewedByOldLeader() {
         renewedByOldLeaders++;
     }
@@ -36,14 +36,17 @@ final class Terms {
         return renewedByOldLeaders;
     }
 
-    /** The term of an answer; 0 when the store has none, and a negative number when several answers in one had different ones. */
+    /**
+     * Returns the term of a response: 0 if the store has no terms, or negative if the call combined responses from
+     * different terms.
+     */
     static long term(Operation completion) {
         boolean unclear =
                 completion.value() instanceof Map<?, ?> map && Long.valueOf(0).equals(map.get("term"));
         return unclear ? UNCLEAR : number(completion, "term");
     }
 
-    /** The position of an answer, or 0 when it says none. */
+    /** Returns the revision of a response, or 0 if it has none. */
     static long position(Operation completion) {
         return number(completion, "at");
     }

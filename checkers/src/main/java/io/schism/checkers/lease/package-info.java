@@ -1,4 +1,4 @@
-/** Leases: {@link io.schism.checkers.lease.Lease} asks that a key lives as long as its lease, not shorter and not longer. */
+/** Checks that a key lives exactly as long as its lease; see {@link io.schism.checkers.lease.Lease}. */
 @NullMarked
 package io.schism.checkers.lease;
 

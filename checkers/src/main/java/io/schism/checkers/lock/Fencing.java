@@ -1,5 +1,6 @@
 package io.schism.checkers.lock;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -13,13 +14,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fencing tokens protect what a lock guards: each acquire gets a greater token than the one before it, and the guarded resource accepts no
- * operation with a token once it has accepted one with a greater token.
+ * Checks fencing tokens: each acquire returns a higher token than the previous one, and the guarded resource rejects a
+ * token once it has accepted a higher one.
  *
- * <p>Operations: {@code acquire}, {@code ok} with the token, an integer or a map {@code {"token": n}}; any other name but {@code release},
- * {@code ok} with a map {@code {"token": n, …}}, is an operation that the resource accepted. Each key is a lock and a resource of its own.
- * {@code info} and {@code fail} show no token and are left aside. Anomalies: {@code token-reused}, {@code token-went-back},
- * {@code stale-token-accepted}. Where a token came from is not asked: a resource can only compare. One pass; ignores the time budget.
+ * <p>An {@code ok} {@code acquire} returns the token, as an integer or as {@code {"token": n}}. Any other {@code ok}
+ * operation with {@code {"token": n, …}}, except {@code release}, is one that the resource accepted. Each key is a
+ * separate lock and resource. {@code info} and {@code fail} completions are ignored. The origin of a token is not
+ * checked, because a resource can only compare tokens.
+ *
+ * <p>The anomalies are {@code token-reused}, {@code token-went-back} and {@code stale-token-accepted}. Runs in one pass
+ * and ignores the time budget.
  */
 public final class Fencing implements Checker {
     private static final String NAME = "fencing";
@@ -59,8 +63,9 @@ public final class Fencing implements Checker {
         details.put("accepted", uses);
         return findings.result(
                 details,
-                handedOut + uses == 0 ? "no operation shows a fencing token" : null,
-                handedOut + " tokens were handed out in order, and none of " + uses + " accepted operations was stale");
+                handedOut + uses == 0 ? "no operation has a fencing token" : null,
+                Amounts.count(handedOut, "token") + " issued in order, and no stale token in "
+                        + Amounts.count(uses, "accepted operation"));
     }
 
     private static @Nullable Long token(Operation operation) {
@@ -71,8 +76,8 @@ public final class Fencing implements Checker {
     }
 
     /**
-     * The tokens of one lock, or of one guarded resource, in the order of real time: what began after another had ended must not show a
-     * smaller one.
+     * Checks the tokens of one lock or one resource in real-time order: a call must not have a lower token than a call
+     * that completed before it was invoked.
      */
     private static final class Tokens {
         private final History history;
@@ -83,7 +88,9 @@ public final class Fencing implements Checker {
         private int highest = History.NONE;
         private long count;
 
-        /** {@code handedOut}: a lock gave these tokens, so they must all differ. */
+        /**
+         * @param handedOut whether a lock issued these tokens, in which case they must be unique
+         */
         Tokens(History history, Findings findings, boolean handedOut) {
             this.history = history;
             this.findings = findings;
@@ -106,21 +113,12 @@ public final class Fencing implements Checker {
             count++;
             Integer twin = firstWith.putIfAbsent(token, position);
             if (handedOut && twin != null) {
-                add("token-reused", position, twin, "got token " + token + ", which was handed out before to process ");
+                add("token-reused", "Fencing token reused", position, twin);
             } else if (before != null && before != History.NONE && token < tokenAt(before)) {
                 if (handedOut) {
-                    add(
-                            "token-went-back",
-                            position,
-                            before,
-                            "got token " + token + " after token " + tokenAt(before) + " was handed out to process ");
+                    add("token-went-back", "Fencing token decreased", position, before);
                 } else {
-                    add(
-                            "stale-token-accepted",
-                            position,
-                            before,
-                            "was let in with token " + token + " after token " + tokenAt(before)
-                                    + " was accepted from process ");
+                    add("stale-token-accepted", "Stale fencing token accepted", position, before);
                 }
             }
             if (highest == History.NONE || token > tokenAt(highest)) {
@@ -133,12 +131,16 @@ public final class Fencing implements Checker {
             return token == null ? Long.MIN_VALUE : token;
         }
 
-        private void add(String title, int position, int earlier, String what) {
+        private void add(String title, String anomaly, int position, int earlier) {
+            Operation previous = history.get(earlier);
             Operation operation = history.get(position);
             findings.add(
                     title,
-                    "process " + operation.process() + " " + what
-                            + history.get(earlier).process(),
+                    anomaly + ": process " + operation.process() + (handedOut ? " acquired" : " used") + " token "
+                            + tokenAt(position) + (operation.node() == null ? "" : " " + operation.origin())
+                            + Amounts.at(operation.time()) + ", but process " + previous.process() + " had already"
+                            + (handedOut ? " acquired" : " used") + " token " + tokenAt(earlier)
+                            + Amounts.at(previous.time()),
                     List.of(
                             history.get(history.pairOf(earlier)),
                             history.get(earlier),

@@ -1,5 +1,6 @@
 package io.schism.checkers.lock;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -16,14 +17,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No two processes hold a lock at the same time.
+ * Checks that no two processes hold a lock at the same time.
  *
- * <p>Operations: {@code acquire} and {@code release}, with any value; each key is a lock of its own. A process holds the lock for sure from the
- * completion of its {@code ok} acquire to the invocation of its release, whatever becomes of that; without a release, to the last operation
- * it completed, for a process that is heard of no more may have died, and its lease with it. An {@code info} acquire may hold the lock
- * without anybody knowing, and convicts nobody. Anomaly: {@code held-by-two}. One pass; ignores the time budget.
+ * <p>The operations are {@code acquire} and {@code release}, with any value. Each key is a separate lock. A process
+ * definitely holds the lock from the completion of an {@code ok} acquire to the invocation of its release, whatever the
+ * outcome of that release. Without a release, it holds the lock only until its last completed operation, because it may
+ * then have crashed and lost its lease. An {@code info} acquire never counts as holding the lock. The anomaly is
+ * {@code held-by-two}. Runs in one pass and ignores the time budget.
  *
- * <p>A lock that expires cannot keep this promise when its holder is paused; {@link Fencing} is the promise that can be kept.
+ * <p>A lock that expires cannot guarantee mutual exclusion if its holder pauses. It can guarantee {@link Fencing}.
  */
 public final class MutualExclusion implements Checker {
     private static final String NAME = "lock";
@@ -45,7 +47,7 @@ public final class MutualExclusion implements Checker {
                 if (other.process() != hold.process()) {
                     findings.add(
                             "held-by-two",
-                            contradiction(other, hold),
+                            contradiction(history, other, hold),
                             shown(history, other, hold),
                             Map.of("failing", history.get(hold.start()).index()));
                 }
@@ -58,18 +60,18 @@ public final class MutualExclusion implements Checker {
         return findings.result(
                 details,
                 holds.isEmpty() ? "no lock was acquired" : null,
-                "none of " + holds.size() + " holders shared the lock for certain");
+                "no overlap between holders in " + Amounts.count(holds.size(), "lock acquisition"));
     }
 
     /**
-     * A time for which a process surely held the lock.
+     * An interval in which a process definitely held the lock.
      *
-     * @param start position of the completed acquire
-     * @param end position until which it is sure
+     * @param start the history index of the acquire's completion
+     * @param end the last history index at which the lock was definitely held
      */
     private record Hold(@Nullable Object key, int process, int start, int end) {}
 
-    /** All of them, by start. */
+    /** Returns all holds, sorted by start. */
     private static List<Hold> holds(History history) {
         List<Hold> holds = new ArrayList<>();
         Map<Holder, Integer> open = new HashMap<>();
@@ -101,9 +103,12 @@ public final class MutualExclusion implements Checker {
         return holds;
     }
 
-    private static String contradiction(Hold first, Hold second) {
-        return "process " + second.process() + " acquired the lock" + (second.key() == null ? "" : " " + second.key())
-                + " while process " + first.process() + ", which had acquired it before, still held it";
+    private static String contradiction(History history, Hold first, Hold second) {
+        Operation acquire = history.get(second.start());
+        return "Lock held twice: process " + second.process() + " acquired "
+                + (second.key() == null ? "the lock" : "lock " + second.key())
+                + (acquire.node() == null ? "" : " " + acquire.origin()) + Amounts.at(acquire.time())
+                + ", while process " + first.process() + " still held it";
     }
 
     private static List<Operation> shown(History history, Hold first, Hold second) {

@@ -1,6 +1,6 @@
 /**
- * Locks: {@link io.schism.checkers.lock.MutualExclusion} asks that no two processes hold one at a time, {@link io.schism.checkers.lock.Fencing}
- * that the guarded resource refuses former holders.
+ * Checks distributed locks. {@link io.schism.checkers.lock.MutualExclusion} checks that a lock has one holder at a
+ * time, and {@link io.schism.checkers.lock.Fencing} checks that the guarded resource rejects former holders.
  */
 @NullMarked
 package io.schism.checkers.lock;

@@ -1,5 +1,6 @@
 package io.schism.checkers.log;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -16,25 +17,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Logs as Kafka has them: every acknowledged message stands at one offset, and consumers get all messages in order. The anomalies are those that
- * Jepsen's tests of Kafka look for.
+ * Checks Kafka-style logs: each acknowledged message has exactly one offset, and consumers receive all messages in
+ * order. The anomalies are those of Jepsen's Kafka tests.
  *
- * <p>Operations: {@code send} with {@code [key, message]}, {@code ok} with {@code [key, [offset, message]]}, each message sent once; {@code poll},
- * {@code ok} with a map from key to a list of {@code [offset, message]}; {@code assign} with a list of keys, after which a process may go on anywhere, or
- * with a text, after which it reads all logs from the start. Anomalies:
+ * <p>A {@code send} is invoked with {@code [key, message]} and completes {@code ok} with {@code [key, [offset,
+ * message]]}; messages must be unique. A {@code poll} completes {@code ok} with a map from key to a list of
+ * {@code [offset, message]}. After an {@code assign} with a list of keys, the process may resume at any offset. After
+ * an {@code assign} with a string, it reads all logs from the start. The anomalies are:
+ *
  * <ul>
- *   <li>{@code inconsistent-offsets}: two messages at one offset; {@code duplicate}: one message at two offsets;
- *   <li>{@code lost-write}: acknowledged, and no client ever read it, though all logs were read to their ends after that; {@code aborted-read}: read although its send failed;
- *   <li>{@code poll-skip}: a process went past a message; {@code nonmonotonic-poll}: it went back;
- *   <li>{@code nonmonotonic-send}: a process's own message stands before its earlier one;
- *   <li>{@code G1c-realtime}: a cycle. A message was sent after a poll had ended, and stands before one that this poll returned, so whoever polled will
- *       never get it; or the poll returned the message itself.
+ *   <li>{@code inconsistent-offsets}: two messages have the same offset.
+ *   <li>{@code duplicate}: one message has two offsets.
+ *   <li>{@code lost-write}: an acknowledged message was never polled, although all logs were later read to the end.
+ *   <li>{@code aborted-read}: a message was polled although its send failed.
+ *   <li>{@code poll-skip}: a consumer skipped a message.
+ *   <li>{@code nonmonotonic-poll}: a consumer's offset did not increase.
+ *   <li>{@code nonmonotonic-send}: a producer's offset did not increase.
+ *   <li>{@code G1c-realtime}: a message was sent after a poll had completed, but its offset is at or below one that the
+ *       poll returned. Either that consumer will never receive it, or the poll returned the message itself.
  * </ul>
  *
- * <p>No graph is needed for cycles: an operation is one message or one poll, so every cycle of offsets, reads and real time has one of these two in it, or
- * consists of sends alone, which harms no reader. Polls may lag behind, so what a poll did not return orders nothing.
+ * <p>Cycle detection needs no graph. Each operation is one send or one poll, so every cycle of offset, read and
+ * real-time edges either contains one of those two patterns, or consists only of sends, which harms no consumer. Polls
+ * may lag, so a message that a poll did not return implies no order.
  *
- * <p>Time is that of the polls; ignores the budget.
+ * <p>The running time is proportional to the polled messages. Ignores the budget.
  */
 public final class ReplicatedLog implements Checker {
     private static final String NAME = "log";
@@ -62,15 +69,15 @@ public final class ReplicatedLog implements Checker {
                 logs.acknowledged == 0
                         ? "no message was acknowledged"
                         : logs.polled == 0
-                                ? "nothing was ever polled"
+                                ? "no message was polled"
                                 : logs.unread > 0
-                                        ? logs.unread + " acknowledged messages were never read, but the logs were not"
-                                                + " read to their ends after them"
+                                        ? Amounts.count(logs.unread, "acknowledged message")
+                                                + " never appeared in a poll, but no later read reached the end of the logs"
                                         : null,
-                "all " + logs.acknowledged + " acknowledged messages were read, in order");
+                Amounts.count(logs.acknowledged, "acknowledged message") + " polled in order, none lost");
     }
 
-    /** A message of a key. */
+    /** A message in the log of one key. */
     private record Message(Object key, @Nullable Object content) {
         @Override
         public String toString() {
@@ -78,10 +85,10 @@ public final class ReplicatedLog implements Checker {
         }
     }
 
-    /** How far a poll has come in a log, and the position of the poll in the history. */
+    /** The offset that a poll reached, and the history index of that poll. */
     private record Reached(long offset, int at) {}
 
-    /** Where somebody saw a message: the position in the history. */
+    /** A message, and the history index of the operation that returned it. */
     private record Seen(Message message, int at) {}
 
     private final class Logs {
@@ -91,13 +98,16 @@ public final class ReplicatedLog implements Checker {
         private final Map<Message, Long> places = new HashMap<>();
         private final Map<Message, Integer> sent = new HashMap<>();
         private final Map<Message, Integer> read = new HashMap<>();
-        /** For each message, the furthest that anybody had read in its log when it was sent. */
+        /** Maps each message to the highest offset of its log that had been polled when it was sent. */
         private final Map<Message, Reached> readBefore = new HashMap<>();
 
         private final Map<Object, Reached> furthest = new HashMap<>();
-        /** Where each process began to read all logs from the start, as long as it has not come to their ends. */
+        /**
+         * Maps each process to the history index at which it started a full read that has not yet reached the end of
+         * the logs.
+         */
         private final Map<Integer, Integer> reading = new HashMap<>();
-        /** Where the last such reading began that came to the ends. */
+        /** The history index at which the latest completed full read started. */
         private int wholeReading = History.NONE;
 
         private long acknowledged;
@@ -109,7 +119,7 @@ public final class ReplicatedLog implements Checker {
             this.findings = findings;
         }
 
-        /** Puts together from all answers which message stands at which offset. */
+        /** Builds the mapping between offsets and messages from all responses. */
         void fill() {
             for (int i = 0; i < history.size(); i++) {
                 Operation operation = history.get(i);
@@ -172,8 +182,8 @@ public final class ReplicatedLog implements Checker {
             if (before != null && !before.message().equals(message)) {
                 findings.add(
                         "inconsistent-offsets",
-                        who(at) + " had " + message + " at offset " + offset + ", where " + who(before.at()) + " had "
-                                + before.message(),
+                        "Inconsistent offsets: " + who(at) + " observed " + message + " at offset " + offset + when(at)
+                                + ", but " + who(before.at()) + " observed " + before.message() + " there",
                         shown(before.at(), at),
                         Map.of("offset", offset));
             }
@@ -181,14 +191,14 @@ public final class ReplicatedLog implements Checker {
             if (elsewhere != null && !elsewhere.equals(offset)) {
                 findings.add(
                         "duplicate",
-                        who(at) + " had " + message + " at offset " + offset + ", but it stands at offset " + elsewhere
-                                + ", too",
+                        "Duplicate message: " + who(at) + " observed " + message + " at offset " + offset + when(at)
+                                + ", but it is also at offset " + elsewhere,
                         shown(at),
                         Map.of("offset", offset));
             }
         }
 
-        /** Follows each process through the logs. */
+        /** Checks the order of each process's sends and polls. */
         void follow() {
             Map<Integer, Map<Object, Long>> positions = new HashMap<>();
             Map<Integer, Map<Object, Long>> sends = new HashMap<>();
@@ -204,7 +214,7 @@ public final class ReplicatedLog implements Checker {
                     case "poll" ->
                         order(i, operation, positions.computeIfAbsent(operation.process(), p -> new HashMap<>()));
                     default -> {
-                        // Commits and the like have no order of their own.
+                        // Other operations, such as commits, have no ordering guarantee.
                     }
                 }
             }
@@ -218,10 +228,8 @@ public final class ReplicatedLog implements Checker {
                 if (before != null && offset <= before) {
                     findings.add(
                             "nonmonotonic-send",
-                            who(at) + " put a message of key " + value.get(0) + " at offset " + offset
-                                    + (offset.equals(before)
-                                            ? ", as the one that the same client had sent earlier"
-                                            : ", before the one that the same client had sent earlier, at " + before),
+                            "Non-monotonic send: " + who(at) + " received offset " + offset + " for key " + value.get(0)
+                                    + when(at) + ", but its previous send had offset " + before,
                             shown(at),
                             Map.of("offset", offset));
                 }
@@ -241,13 +249,15 @@ public final class ReplicatedLog implements Checker {
                     if (offset <= before) {
                         findings.add(
                                 "nonmonotonic-poll",
-                                who(at) + " gave offset " + offset + " of key " + key + " after offset " + before,
+                                "Non-monotonic poll: " + who(at) + " polled offset " + offset + " of key " + key
+                                        + " after offset " + before + when(at),
                                 shown(at),
                                 Map.of("offset", offset));
                     } else if (next != null && next.getKey() < offset) {
                         findings.add(
                                 "poll-skip",
-                                who(at) + " went from offset " + before + " of key " + key + " to " + offset + ", past "
+                                "Poll skip: " + who(at) + " went from offset " + before + " of key " + key + " to "
+                                        + offset + when(at) + ", skipping "
                                         + next.getValue().message() + " at offset " + next.getKey(),
                                 shown(next.getValue().at(), at),
                                 Map.of("offset", next.getKey()));
@@ -256,7 +266,7 @@ public final class ReplicatedLog implements Checker {
             });
         }
 
-        /** Looks for messages that were put into a log behind somebody who had read further, or read before they were sent. */
+        /** Finds messages whose offset a consumer had already passed, or read, before they were sent. */
         void cycles() {
             readBefore.forEach((message, reached) -> {
                 Long offset = places.get(message);
@@ -265,16 +275,16 @@ public final class ReplicatedLog implements Checker {
                     int end = history.pairOf(begun);
                     findings.add(
                             "G1c-realtime",
-                            who(reached.at()) + " had read key " + message.key() + " up to offset " + reached.offset()
-                                    + " before " + who(begun) + " sent " + message + ", but that stands at offset "
-                                    + offset,
+                            "G1c-realtime: " + who(reached.at()) + " had polled key " + message.key() + " up to offset "
+                                    + reached.offset() + " before " + who(begun) + " sent " + message + when(begun)
+                                    + ", but that message has offset " + offset,
                             end == History.NONE ? shown(reached.at()) : shown(reached.at(), end),
                             Map.of("offset", offset));
                 }
             });
         }
 
-        /** Looks for messages that nobody read, or that nobody should have read. */
+        /** Finds lost writes and aborted reads, and returns the number of lost writes. */
         long lost() {
             long lost = 0;
             for (Map.Entry<Message, Integer> each : sent.entrySet()) {
@@ -289,14 +299,15 @@ public final class ReplicatedLog implements Checker {
                     lost++;
                     findings.add(
                             "lost-write",
-                            who(end) + " acknowledged " + each.getKey() + " at offset " + places.get(each.getKey())
-                                    + ", and no client ever read it",
+                            "Lost write: " + each.getKey() + " from " + who(end) + " was acknowledged with offset "
+                                    + places.get(each.getKey()) + when(end) + ", but no poll returned it",
                             shown(end),
                             Map.of());
                 } else if (outcome == Operation.Type.FAIL && reader != null) {
                     findings.add(
                             "aborted-read",
-                            who(reader) + " gave " + each.getKey() + ", though " + who(end) + " had refused it",
+                            "Aborted read: " + who(reader) + " polled " + each.getKey() + when(reader)
+                                    + ", but its send by " + who(end) + " had failed",
                             shown(end, reader),
                             Map.of());
                 }
@@ -308,7 +319,11 @@ public final class ReplicatedLog implements Checker {
             return "process " + history.get(at).process();
         }
 
-        /** The operations that end here, with their invocations; polls without what they returned, which may be very long. */
+        private String when(int at) {
+            return Amounts.at(history.get(at).time());
+        }
+
+        /** Returns these completions with their invocations. Poll results are omitted, because they can be very long. */
         private List<Operation> shown(int... ends) {
             List<Operation> shown = new ArrayList<>();
             for (int end : ends) {
@@ -319,7 +334,7 @@ public final class ReplicatedLog implements Checker {
             return shown;
         }
 
-        /** What a poll returned, by key. */
+        /** Returns the entries of a poll, by key. */
         private Map<Object, List<List<?>>> polled(Operation poll) {
             Map<Object, List<List<?>>> entries = new LinkedHashMap<>();
             if (poll.value() instanceof Map<?, ?> byKey) {
@@ -329,7 +344,7 @@ public final class ReplicatedLog implements Checker {
                         if (entry instanceof List<?> pair && pair.size() == 2 && pair.get(0) instanceof Long) {
                             of.add(pair);
                         } else {
-                            findings.unfit(poll, "it needs lists of an offset and a message");
+                            findings.unfit(poll, "a poll must return [offset, message] pairs");
                         }
                     }
                     entries.put(key, of);

@@ -1,5 +1,6 @@
 package io.schism.checkers.monotonic;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -13,27 +14,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value that only grows is never seen to go back.
+ * Checks that observations of an increasing value never decrease.
  *
- * <p>Operations: anything; each {@code ok} whose value is an integer is an observation of the value (a {@code read}, an {@code inc} that returns the
- * new value, a revision), unless the invocation had it already, as a write has. Each key is a value of its own. Everything else, {@code info} and {@code fail} above all, observes nothing. Anomaly:
- * {@code went-back}: an observation began after another had ended that saw more. One pass; ignores the budget.
+ * <p>Operations may have any name. Each {@code ok} completion with an integer value is an observation, such as a
+ * {@code read}, an {@code inc} that returns the new value, or a revision. A completion that repeats the value of its
+ * invocation, as a write does, is ignored, and so are {@code info} and {@code fail} completions. Each key is a separate
+ * value.
+ *
+ * <p>The anomaly is {@code went-back}: a call returned a lower value than one that completed before it was invoked.
+ * Runs in one pass and ignores the budget.
  */
 public final class Monotonic implements Checker {
     private static final String NAME = "monotonic";
 
     private final Scope scope;
 
-    /** A checker for this scope. */
+    /** Creates a checker that compares the observations within this scope. */
     public Monotonic(Scope scope) {
         this.scope = scope;
     }
 
-    /** Whose observations are compared. */
+    /** The set of observations that are compared with each other. */
     public enum Scope {
-        /** Each process only with itself: monotonic reads of a session. */
+        /** Compares observations of the same process (monotonic reads). */
         SESSION,
-        /** Everybody's, in real time. */
+        /** Compares the observations of all processes, in real-time order. */
         REALTIME
     }
 
@@ -78,8 +83,8 @@ public final class Monotonic implements Checker {
         details.put("regressions", findings.count("went-back"));
         return findings.result(
                 details,
-                observations == 0 ? "no ok operation has an integer as its value, so nothing was observed" : null,
-                "none of " + observations + " observations went back");
+                observations == 0 ? "no ok operation returned an integer" : null,
+                "no value decreased in " + Amounts.count(observations, "observation"));
     }
 
     private static long seen(History history, int position) {
@@ -91,8 +96,9 @@ public final class Monotonic implements Checker {
         Operation lower = history.get(after);
         findings.add(
                 "went-back",
-                "process " + lower.process() + " saw " + lower.value() + " after process " + higher.process()
-                        + " had already seen " + higher.value(),
+                "Non-monotonic read: " + lower.f() + " " + lower.origin() + " returned " + lower.value()
+                        + Amounts.at(lower.time()) + ", but " + higher.f() + " " + higher.origin()
+                        + " had already returned " + higher.value() + Amounts.at(higher.time()),
                 List.of(history.get(history.pairOf(before)), higher, history.get(history.pairOf(after)), lower),
                 Map.of("higher", seen(history, before), "lower", seen(history, after)));
     }

@@ -25,12 +25,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All changes of a store in their one order, put together from what its members told those who watched. Every {@code ok changes} operation without keys claims:
- * these are all changes from there to here. Claims that cover the same position must agree; where they do not, that is a finding, and most votes
- * decide what the log has there. Immutable once read.
+ * The totally ordered changes of a store, assembled from watch responses. Each {@code ok changes} operation on all keys
+ * claims to contain every change in a range of revisions. Responses that cover the same revision must agree. If they do
+ * not, that is a violation, and the majority decides what the log contains. Immutable after construction.
  */
 final class ChangeLog {
-    /** Positions are kept in an array; nobody has recorded as many. */
+    /** The limit on revisions, which index an array. It is far above the size of any real history. */
     private static final long MOST_POSITIONS = 200_000_000;
 
     private static final Entry[] NOTHING = {};
@@ -39,7 +39,7 @@ final class ChangeLog {
     private final Findings findings;
 
     private @Nullable Entry[] @Nullable [] changes = new Entry[1 << 10][];
-    /** Place in the history where each position was first told; 0 for nowhere. */
+    /** Maps each revision to the history index of the response that delivered it, or 0. */
     private int[] told = new int[1 << 10];
 
     private long first = Long.MAX_VALUE;
@@ -53,7 +53,7 @@ final class ChangeLog {
         this.findings = findings;
     }
 
-    /** Reads the log of this history; what is wrong with it goes to the findings. */
+    /** Builds the log of a history and reports its inconsistencies to {@code findings}. */
     static ChangeLog of(History history, Findings findings) {
         ChangeLog log = new ChangeLog(history, findings);
         log.collect();
@@ -62,46 +62,48 @@ final class ChangeLog {
         return log;
     }
 
-    /** Whether it is known from the first change on. */
+    /** Returns whether the log starts at the first revision. */
     boolean complete() {
         return first <= 1;
     }
 
-    /** Everything up to this position is known; 0 when nothing is. */
+    /** Returns the revision up to which the log has no gap, or 0 if it is empty. */
     long end() {
         return end;
     }
 
-    /** The changes at a position, up to {@link #end}; none where a request had a position to itself and changed nothing. */
+    /**
+     * Returns the changes at a revision up to {@link #end}. Empty if a request used the revision but changed nothing.
+     */
     List<Entry> at(long position) {
         return Arrays.asList(row(position));
     }
 
-    /** Place in the history where the position was first told. */
+    /** Returns the history index of the watch response that delivered a revision. */
     int toldAt(long position) {
         return told[(int) position];
     }
 
-    /** What the key had at this position, or null. */
+    /** Returns the entry of a key at a revision, or null if the key did not exist. */
     @Nullable Entry get(String key, long position) {
         Versions versions = keys.get(key);
         Entry entry = versions == null ? null : versions.at(position);
         return entry == null || entry.deleted() ? null : entry;
     }
 
-    /** The last change of the key up to this position, deletions too, or null. */
+    /** Returns the last change of a key up to a revision, including deletions, or null. */
     @Nullable Entry lastChange(String key, long position) {
         Versions versions = keys.get(key);
         return versions == null ? null : versions.at(position);
     }
 
-    /** The first change of the key after this position, or null. */
+    /** Returns the first change of a key after a revision, or null. */
     @Nullable Entry nextChange(String key, long position) {
         Versions versions = keys.get(key);
         return versions == null ? null : versions.after(position);
     }
 
-    /** What there was of these keys at this position, in their order. */
+    /** Returns the entries of a range at a revision, sorted by key. */
     List<Entry> range(Keys wanted, long position) {
         List<Entry> found = new ArrayList<>();
         if (wanted.end() == null) {
@@ -128,10 +130,10 @@ final class ChangeLog {
     }
 
     /**
-     * Holds what a watch of some keys was told against the log, as far as that is known.
+     * Checks the response of a watch on some keys against the known part of the log.
      *
-     * @param place of its completion in the history
-     * @param compacted what keys had before this position may be forgotten
+     * @param place the history index of the response
+     * @param compacted the revision up to which compaction may have removed prev_kv
      * @param opening whether the watch had delivered no event before this response
      */
     void judge(int place, long from, Watched watch, Told answer, long compacted, boolean opening) {
@@ -146,10 +148,14 @@ final class ChangeLog {
                     .filter(change -> watched.contains(change.key()))
                     .toList();
             if (!given.equals(right)) {
+                Operation completion = history.get(place);
+                String anomaly =
+                        given.isEmpty() ? "Missed event" : right.isEmpty() ? "Unexpected event" : "Wrong event";
                 findings.add(
                         "watch-disagrees",
-                        "At position " + position + " a watch of " + watched + " was told " + words(given, right)
-                                + ", but the log has " + (right.isEmpty() ? "no change of theirs" : right),
+                        anomaly + " at revision " + position + ": a watch of " + watched + " " + completion.origin()
+                                + " delivered " + Entry.events(given, right) + Witnesses.time(completion)
+                                + "; expected " + Entry.events(right, given),
                         new Witnesses(history)
                                 .call(place, position)
                                 .call(toldAt(position), position)
@@ -174,49 +180,47 @@ final class ChangeLog {
                 onlyLeading = false;
                 break;
             }
-            Entry right = get(change.key(), change.modified() - 1);
-            if (right != null && right.equals(delivered.peek())) {
+            Entry replaced = get(change.key(), change.modified() - 1);
+            if (replaced != null && replaced.equals(delivered.peek())) {
                 delivered.remove();
-            } else if (right != null && change.modified() > compacted) {
+            } else if (replaced != null && change.modified() > compacted) {
                 onlyLeading &= delivered.size() == answer.previous().size();
                 if (event == null) {
                     event = change;
-                    expected = right;
+                    expected = replaced;
                 }
             }
         }
-        Operation response = history.get(place);
-        String watch = "a watch of " + watched + " by process " + response.process() + " delivered ";
+        Operation completion = history.get(place);
+        String watch = "a watch of " + watched + " " + completion.origin() + " delivered ";
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         Witnesses witnesses = new Witnesses(history);
         String message;
         if (event != null && expected != null) {
-            message =
-                    "Missing prev_kv: " + watch + event + " at revision " + event.modified() + Witnesses.time(response)
-                            + " without the previous value " + expected + " of revision " + expected.modified();
+            message = "Missing prev_kv at revision " + event.modified() + ": " + watch + event.event()
+                    + " without prev_kv" + Witnesses.time(completion) + "; expected " + expected;
             details.put("revision", event.modified());
             details.put(Replay.LEADING_EVENTS_LACK_PREVIOUS, onlyLeading && delivered.isEmpty());
             witnesses.call(place, event.modified()).call(toldAt(expected.modified()), expected.modified());
         } else if (!delivered.isEmpty()) {
-            message = "Unexpected prev_kv: " + watch + delivered.element() + " of revision "
-                    + delivered.element().modified() + Witnesses.time(response)
-                    + " as a previous value, but none of its events replaced that value";
+            message = "Unexpected prev_kv: " + watch + "prev_kv " + delivered.element() + Witnesses.time(completion)
+                    + ", but none of its events replaced that value";
             details.put("revision", last(answer));
             witnesses.call(place);
             answer.changes().forEach(change -> witnesses.call(place, change.modified()));
         } else {
             return;
         }
-        details.put("failing", response.index());
+        details.put("failing", completion.index());
         findings.add("watch-disagrees", message, witnesses.operations(), details);
     }
 
-    /** The keys that go with this lease at this position. */
+    /** Returns the keys attached to a lease at a revision. */
     List<Entry> ofLease(long lease, long position) {
         return leased(position).stream().filter(entry -> entry.lease() == lease).toList();
     }
 
-    /** The keys that go with any lease at this position. */
+    /** Returns the keys attached to any lease at a revision. */
     List<Entry> leased(long position) {
         List<Entry> found = new ArrayList<>();
         for (Versions versions : keys.values()) {
@@ -237,7 +241,7 @@ final class ChangeLog {
         return row == null ? NOTHING : row;
     }
 
-    // ---- reading
+    // ---- building the log
 
     private void collect() {
         for (int i = 0; i < history.size(); i++) {
@@ -253,7 +257,7 @@ final class ChangeLog {
         }
     }
 
-    /** The answer, when this is the completion of a request for all changes. */
+    /** Returns the response at a history index if it belongs to a watch of all keys, otherwise null. */
     private @Nullable Told toldBy(int place) {
         Operation operation = history.get(place);
         if (operation.type() != Operation.Type.OK || !operation.f().equals("changes")) {
@@ -280,8 +284,10 @@ final class ChangeLog {
             if (change.modified() < before) {
                 findings.add(
                         "changes-out-of-order",
-                        "A watch from position " + from + " on was told of position " + change.modified() + " ("
-                                + change + ")" + (before == from ? "" : " after position " + before),
+                        "Events out of order: a watch from revision " + from + " "
+                                + history.get(place).origin() + " delivered revision " + change.modified() + " ("
+                                + change.event() + ")" + (before == from ? "" : " after revision " + before)
+                                + Witnesses.time(history.get(place)),
                         List.of(history.get(history.pairOf(place)), history.get(place)),
                         Map.of("revision", change.modified()));
                 return false;
@@ -290,7 +296,9 @@ final class ChangeLog {
         }
         long furthest = last(answer);
         if (furthest > MOST_POSITIONS) {
-            findings.unfit(history.get(place), "position " + furthest + " is too far for a replay");
+            findings.unfit(
+                    history.get(place),
+                    "revision " + furthest + " is too high to replay; the limit is " + MOST_POSITIONS);
             return false;
         }
         return true;
@@ -322,7 +330,7 @@ final class ChangeLog {
         }
     }
 
-    /** Up to where an answer tells the changes. */
+    /** Returns the last revision that a response covers. */
     private static long last(Told answer) {
         List<Entry> all = answer.changes();
         return Math.max(
@@ -349,7 +357,7 @@ final class ChangeLog {
         }
     }
 
-    /** Lets most votes decide where members told different things. */
+    /** Resolves by majority the revisions on which watches disagree. */
     private void settle() {
         if (disputed.isEmpty()) {
             return;
@@ -375,7 +383,7 @@ final class ChangeLog {
 
     private void decide(long position, Map<List<Entry>, List<Integer>> votes) {
         List<Map.Entry<List<Entry>, List<Integer>>> ranked = new ArrayList<>(votes.entrySet());
-        // Ties go to the fuller version: what one member told it has not made up.
+        // A tie goes to the version with more events: a member is more likely to drop an event than to invent one.
         ranked.sort((one, other) -> one.getValue().size() != other.getValue().size()
                 ? other.getValue().size() - one.getValue().size()
                 : other.getKey().size() - one.getKey().size());
@@ -386,10 +394,15 @@ final class ChangeLog {
         Map.Entry<List<Entry>, List<Integer>> other = ranked.get(1);
         changes[(int) position] = most.getKey().toArray(NOTHING);
         told[(int) position] = most.getValue().get(0);
+        Operation one = history.get(most.getValue().get(0));
+        Operation another = history.get(other.getValue().get(0));
+        boolean sameNode = one.node() != null && one.node().equals(another.node());
         findings.add(
                 "members-disagree",
-                "At position " + position + " one watch was told " + words(most.getKey(), most.getKey()) + ", another "
-                        + words(other.getKey(), most.getKey()),
+                (sameNode ? "Watches" : "Replicas") + " diverged at revision " + position + ": "
+                        + Witnesses.watcher(one) + " delivered " + Entry.events(most.getKey(), other.getKey()) + ", "
+                        + (sameNode ? "another watch on " : "") + Witnesses.watcher(another) + " delivered "
+                        + Entry.events(other.getKey(), most.getKey()),
                 new Witnesses(history)
                         .call(most.getValue().get(0), position)
                         .call(other.getValue().get(0), position)
@@ -397,11 +410,7 @@ final class ChangeLog {
                 Map.of("revision", position));
     }
 
-    private static String words(List<Entry> changes, List<Entry> right) {
-        return changes.isEmpty() ? "of no change" : Entry.words(changes, right);
-    }
-
-    /** Builds the history of each key and checks that it adds up. */
+    /** Indexes the changes by key, and checks that version and create_revision follow from the previous change. */
     private void index() {
         if (first > 1) {
             return;
@@ -417,10 +426,14 @@ final class ChangeLog {
                     if (before != null) {
                         witnesses.call(toldAt(before.modified()), before.modified());
                     }
+                    Operation completion = history.get(toldAt(position));
                     findings.add(
                             "change-missing",
-                            "At position " + position + " the log has " + described(change) + ", which cannot follow "
-                                    + (standing == null ? "a key that is not there" : described(standing)),
+                            "Missing event before revision " + position + ": " + Witnesses.watcher(completion)
+                                    + " delivered " + described(change) + Witnesses.time(completion)
+                                    + (standing == null
+                                            ? ", but the key did not exist"
+                                            : ", which cannot follow " + described(standing)),
                             witnesses.operations(),
                             Map.of("revision", position, "key", change.key()));
                 }
@@ -430,7 +443,10 @@ final class ChangeLog {
     }
 
     private static String described(Entry entry) {
-        return entry.deleted() ? "the deletion of " + entry.key() : entry + ", created at " + entry.created();
+        return entry.event()
+                + (entry.deleted()
+                        ? ""
+                        : " (version=" + entry.version() + ", create_revision=" + entry.created() + ")");
     }
 
     private static boolean follows(Entry change, @Nullable Entry standing) {
@@ -442,7 +458,7 @@ final class ChangeLog {
                 : change.version() == standing.version() + 1 && change.created() == standing.created();
     }
 
-    /** All that one key ever had, by position. */
+    /** All changes of one key, ordered by revision. */
     private static final class Versions {
         private Entry[] entries = new Entry[4];
         private int size;
@@ -454,7 +470,7 @@ final class ChangeLog {
             entries[size++] = entry;
         }
 
-        /** How many came up to this position. */
+        /** Returns the number of changes up to a revision. */
         private int until(long position) {
             int low = 0;
             int high = size;

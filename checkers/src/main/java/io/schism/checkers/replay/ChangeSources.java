@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.Findings;
 import io.schism.checkers.history.History;
@@ -23,8 +24,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which request made every change. Acknowledged writes say so themselves. For the others a written value names its request, the end of a lease its
- * lease, and deletions and appends without an answer are dealt out among the attempts, one position each. For one thread.
+ * Attributes every change in the log to the request that made it. An acknowledged write names its revision. Other puts
+ * are identified by their unique value, and lease expirations by their keys. Indeterminate deletes and appends are
+ * matched to the remaining revisions, one each. Not thread-safe.
  */
 final class ChangeSources {
     private static final int NOBODY = -1;
@@ -35,19 +37,21 @@ final class ChangeSources {
     private final LeaseTimes leases;
     private final Findings findings;
     private final BudgetMeter meter;
-    /** By position: place of the invocation that made it, plus one; 0 for none yet. */
+    /** Maps each revision to the history index of the invocation that made it, plus one; 0 if not yet attributed. */
     private final int[] makers;
-    /** By place of an invocation: the highest position told before it was sent, and the operation that was told it. */
+    /** Maps each invocation index to the highest revision observed before the request was sent. */
     private final long[] known;
 
+    /** Maps each invocation index to the index of the response that returned that revision. */
     private final int[] knownFrom;
+
     private long @Nullable [] firstWrites;
     private final List<Suspect> suspects = new ArrayList<>();
 
-    /** Requests without an answer that were found in the log by their value, and at which revision. */
+    /** Maps each invocation index to the revision at which the value of an indeterminate request appears in the log. */
     private final Map<Integer, Long> taken = new HashMap<>();
 
-    /** Places of the invocations that make or remove the keys by which clients wait for locks. */
+    /** Maps each lock key to the indexes of the lock and campaign invocations that create it. */
     private final Map<String, List<Integer>> waiting = new HashMap<>();
 
     private final Map<String, List<Integer>> releases = new HashMap<>();
@@ -76,16 +80,16 @@ final class ChangeSources {
         return knownFrom[invocation];
     }
 
-    /** Place of the invocation that made the changes at a position, or -1. */
+    /** Returns the index of the invocation that made a revision, or -1. */
     int maker(long position) {
         return makers[(int) position] - 1;
     }
 
     /**
-     * A write was acknowledged at this position.
+     * Records that a write was acknowledged at a revision.
      *
-     * @param effect what it must have changed there
-     * @return what is wrong with that
+     * @param effect the changes that the write must have made
+     * @return the violation, if the revision has another writer or other changes
      */
     Optional<Suspect> acknowledged(int completion, long position, List<Entry> effect) {
         int invocation = history.pairOf(completion);
@@ -95,7 +99,8 @@ final class ChangeSources {
             return Optional.of(new Suspect(
                             "position-shared",
                             completion,
-                            "two writes were acknowledged at position " + position,
+                            "Revision used twice: " + Witnesses.request(history.get(other)) + " and "
+                                    + Witnesses.request(operation) + " were both acknowledged at revision " + position,
                             null,
                             position)
                     .withCalls(List.of(other)));
@@ -107,16 +112,16 @@ final class ChangeSources {
         return Optional.of(new Suspect(
                         "lost-write",
                         completion,
-                        operation.f() + " was acknowledged at position " + position + " and must have made there "
-                                + effect
-                                + ", but the log has "
-                                + (log.at(position).isEmpty() ? "no change" : Entry.words(log.at(position), effect)),
+                        "Lost write: " + Witnesses.request(operation) + " returned revision " + position
+                                + Witnesses.time(history.get(completion)) + ", but watches delivered "
+                                + Entry.events(log.at(position), effect) + " for that revision; expected "
+                                + Entry.events(effect, log.at(position)),
                         effect.isEmpty() ? null : effect.get(0).key(),
                         position)
                 .withRevision(position));
     }
 
-    /** The lowest position of any change whose request was sent after this place in the history. */
+    /** Returns the lowest revision written by a request that was sent after a history index. */
     long firstWriteAfter(int place) {
         if (firstWrites == null) {
             long[] lowest = new long[history.size() + 1];
@@ -135,7 +140,7 @@ final class ChangeSources {
         return firstWrites[place + 1];
     }
 
-    /** Finds who made the other changes; returns what nobody can have made. */
+    /** Attributes the changes that were not acknowledged, and returns the violations that this reveals. */
     List<Suspect> settle() {
         List<Long> open = new ArrayList<>();
         Map<String, List<Integer>> writers = new HashMap<>();
@@ -182,8 +187,9 @@ final class ChangeSources {
                 suspect(
                                 "lease-ended-early",
                                 position,
-                                "the keys of lease " + lease + " were gone " + early / 1_000_000
-                                        + " ms before its time: " + changes,
+                                "Lease expired early at revision " + position + ": " + delivery(position, changes)
+                                        + ", when lease " + lease + " had at least " + Amounts.duration(early)
+                                        + " of its TTL left",
                                 NOBODY,
                                 changes.get(0))
                         .withLease(lease)
@@ -199,14 +205,14 @@ final class ChangeSources {
         return suspects;
     }
 
-    /** A request that may delete or append and was never answered. */
+    /** An indeterminate request that may have deleted or appended. */
     private record Attempt(int place, StoreRequest request) {}
 
     /**
-     * Goes through all that clients sent.
+     * Scans all write requests.
      *
-     * @param writers filled with the places of those who wrote each of its values
-     * @return those without an answer whose changes no value names
+     * @param writers receives, for each of its values, the indexes of the invocations that wrote that value
+     * @return the indeterminate requests whose changes cannot be identified by a value
      */
     private List<Attempt> attempts(Map<String, List<Integer>> writers) {
         List<Attempt> attempts = new ArrayList<>();
@@ -219,7 +225,7 @@ final class ChangeSources {
             try {
                 request = StoreRequest.of(operation.f(), operation.value());
             } catch (IllegalArgumentException e) {
-                continue; // complained of already
+                continue; // Already reported as malformed.
             }
             if (request instanceof Acquire acquire) {
                 waiting.computeIfAbsent(acquire.key(), key -> new ArrayList<>()).add(i);
@@ -260,12 +266,12 @@ final class ChangeSources {
         return completion == History.NONE || history.get(completion).type() == Operation.Type.INFO;
     }
 
-    /** Whether the request, run right before the position, makes just what the log has there. */
+    /** Returns whether the request, executed just before a revision, makes exactly the changes of that revision. */
     private boolean makes(StoreRequest request, long position) {
         return effect(request, position).equals(log.at(position));
     }
 
-    /** What the request changes when it runs right before the position. */
+    /** Returns the changes that the request makes if it is executed just before a revision. */
     private List<Entry> effect(StoreRequest request, long position) {
         meter.work(WORK_OF_A_TRY);
         return Execution.of(log, position - 1, request, null).changes();
@@ -276,7 +282,8 @@ final class ChangeSources {
             suspect(
                     "unasked-change",
                     position,
-                    "the log has " + change + " at position " + position + ", which no client wrote",
+                    "Unexpected write at revision " + position + ": " + delivery(position, List.of(change))
+                            + ", which no client wrote",
                     NOBODY,
                     change);
             return;
@@ -286,26 +293,34 @@ final class ChangeSources {
         if (writers.size() > 1) {
             findings.unfit(
                     invocation,
-                    "another request wrote '" + change.value() + "' too, so whose change it is cannot be told");
-            return;
-        }
-        if (!unanswered(writer)) {
-            boolean refused = history.get(history.pairOf(writer)).type() == Operation.Type.FAIL;
-            suspect(
-                    refused ? "refused-yet-done" : "done-twice",
-                    position,
-                    invocation.f() + (refused ? " was refused" : " was acknowledged elsewhere")
-                            + ", but the log has its " + change + " at position " + position,
-                    writer,
-                    change);
+                    "another request also wrote '" + change.value()
+                            + "', so the change cannot be attributed; use unique values");
             return;
         }
         StoreRequest request = StoreRequest.of(invocation.f(), invocation.value());
+        String subject = Witnesses.request(invocation);
+        String itsEvent = request instanceof Put ? "" : "its " + change.event() + " ";
+        if (!unanswered(writer)) {
+            Operation completion = history.get(history.pairOf(writer));
+            if (completion.type() == Operation.Type.FAIL) {
+                String message = "Failed write applied: " + subject + " failed" + Witnesses.time(completion) + ", but "
+                        + itsEvent + "appears at revision " + position;
+                suspect("refused-yet-done", position, message, writer, change);
+            } else {
+                Object returned = completion.value() instanceof Map<?, ?> response ? response.get("at") : null;
+                String message = "Write applied twice: " + subject + " was acknowledged"
+                        + (returned == null ? "" : " at revision " + returned) + " and " + itsEvent
+                        + "also appears at revision " + position;
+                suspect("done-twice", position, message, writer, change);
+            }
+            return;
+        }
         if (taken.containsKey(writer)) {
             suspect(
                             "done-twice",
                             position,
-                            invocation.f() + " took effect again at position " + position,
+                            "Write applied twice: " + subject + " was applied at revision " + taken.get(writer)
+                                    + " and " + itsEvent + "also appears at revision " + position,
                             writer,
                             change)
                     .withRevision(Objects.requireNonNull(taken.get(writer)));
@@ -314,8 +329,9 @@ final class ChangeSources {
             suspect(
                             "torn-write",
                             position,
-                            "at position " + position + " the log has " + Entry.words(log.at(position), right)
-                                    + ", but " + request + " makes " + right + " of the state there",
+                            "Torn write at revision " + position + ": watches delivered "
+                                    + Entry.events(log.at(position), right) + " for " + subject + "; expected "
+                                    + Entry.events(right, log.at(position)),
                             writer,
                             change)
                     .withState(
@@ -328,8 +344,8 @@ final class ChangeSources {
             suspect(
                             "write-out-of-order",
                             position,
-                            request + " took effect at position " + position + ", but position " + known[writer]
-                                    + " had been told before it was sent",
+                            "Write out of order: " + subject + " was applied at revision " + position + ", but "
+                                    + Witnesses.alreadyReturned(history.get(knownFrom[writer]), known[writer]),
                             writer,
                             change)
                     .withResponse(knownFrom[writer], known[writer]);
@@ -338,7 +354,10 @@ final class ChangeSources {
         makers[(int) position] = writer + 1;
     }
 
-    /** Whether a change is one that the lock service makes by itself: a waiting key comes, or goes when its client gave up or released it. */
+    /**
+     * Returns whether the lock service made a change: it creates a waiter's key, and deletes the key when the client
+     * releases the lock or gives up.
+     */
     private boolean madeByLocks(Entry change, long position) {
         int told = log.toldAt(position);
         List<Integer> waits = waiting.getOrDefault(change.key(), List.of());
@@ -354,7 +373,7 @@ final class ChangeSources {
         return completion != History.NONE && history.get(completion).type() == Operation.Type.OK;
     }
 
-    /** The lease whose end the changes are, all its keys and nothing else, or 0. */
+    /** Returns the lease if the changes delete exactly its keys, otherwise 0. */
     private long leaseThatEnded(long position, List<Entry> changes) {
         Entry first = log.get(changes.get(0).key(), position - 1);
         if (first == null || first.lease() == 0 || !changes.stream().allMatch(Entry::deleted)) {
@@ -367,7 +386,7 @@ final class ChangeSources {
         return gone.equals(all) ? first.lease() : 0;
     }
 
-    /** Gives each position an attempt of its own, by augmenting paths; what is left over nobody has asked for. */
+    /** Matches each revision to a distinct attempt, using augmenting paths. An unmatched revision is a violation. */
     private void dealOut(Map<Long, List<Attempt>> candidates) {
         Map<Integer, Long> given = new HashMap<>();
         candidates.forEach((position, possible) -> {
@@ -376,10 +395,10 @@ final class ChangeSources {
                 Suspect unasked = suspect(
                         "unasked-change",
                         position,
-                        "the log has " + log.at(position) + " at position " + position
+                        "Unexpected change at revision " + position + ": " + delivery(position, log.at(position))
                                 + (possible.isEmpty()
                                         ? ", which no client requested"
-                                        : ", but every request that can have made it is needed for another change"),
+                                        : ", but every request that could have made it is needed to explain another change"),
                         NOBODY,
                         change);
                 for (Attempt attempt : possible) {
@@ -388,7 +407,7 @@ final class ChangeSources {
                 }
             }
         });
-        firstWriteAfter(0); // goes by the makers known so far: those that follow are only possible ones
+        firstWriteAfter(0); // Compute this from the certain writers, before the merely possible ones are added.
         given.forEach((place, position) -> makers[position.intValue()] = place + 1);
     }
 
@@ -405,6 +424,11 @@ final class ChangeSources {
             }
         }
         return false;
+    }
+
+    private String delivery(long position, List<Entry> events) {
+        Operation response = history.get(log.toldAt(position));
+        return Witnesses.watcher(response) + " delivered " + Entry.events(events) + Witnesses.time(response);
     }
 
     private Suspect suspect(String title, long position, String words, int writer, Entry change) {

@@ -6,14 +6,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition on one key; in a history {@code ["k", "version", "=", 3]}. Every number of a key that does not exist is 0, and it has no value: no
- * comparison with one holds. A condition on a range must hold for each of its keys; an empty range counts as one key that does not exist. In a history the
- * end of the range comes last: {@code ["k", "version", "=", 3, "m"]}.
+ * A condition of a transaction, like etcd's {@code Compare}. In a history it is {@code ["k", "version", "=", 3]}, or
+ * {@code ["k", "version", "=", 3, "m"]} for a range.
  *
- * @param key the key, or the first of the range
- * @param column {@code VALUE} with a string, everything else with an integer
- * @param operand a String or a Long
- * @param end the first key behind the range; null for one key
+ * <p>For a missing key, all numeric fields are 0 and every value comparison is false. A condition on a range must hold
+ * for every key in it; an empty range counts as one missing key.
+ *
+ * @param key the key, or the start of the range
+ * @param column the field to compare
+ * @param operand a String for {@code VALUE}, otherwise a Long
+ * @param end the exclusive end of the range, or null for a single key
  */
 public record Comparison(
         String key,
@@ -27,37 +29,37 @@ public record Comparison(
         }
     }
 
-    /** Of one key. */
+    /** Creates a condition on a single key. */
     public Comparison(String key, Column column, Sign sign, Object operand) {
         this(key, column, sign, operand, null);
     }
 
-    /** The keys that it is about. */
+    /** Returns the keys that this condition reads. */
     public Keys keys() {
         return new Keys(key, end);
     }
 
-    /** Holds while the key has exactly this value. */
+    /** Returns the condition that the key has this value. */
     public static Comparison valueIs(String key, String value) {
         return new Comparison(key, Column.VALUE, Sign.EQUAL, value);
     }
 
-    /** Holds while the key was last written at this position; 0: it does not exist. */
+    /** Returns the condition that the key has this mod_revision; 0 means that the key does not exist. */
     public static Comparison writtenAt(String key, long position) {
         return new Comparison(key, Column.MODIFIED, Sign.EQUAL, position);
     }
 
-    /** Holds while the key was written this often since it was created; 0: it does not exist. */
+    /** Returns the condition that the key has this version; 0 means that the key does not exist. */
     public static Comparison versionIs(String key, long version) {
         return new Comparison(key, Column.VERSION, Sign.EQUAL, version);
     }
 
-    /** Holds while the key does not exist. */
+    /** Returns the condition that the key does not exist. */
     public static Comparison absent(String key) {
         return versionIs(key, 0);
     }
 
-    /** Holds while the key exists. */
+    /** Returns the condition that the key exists. */
     public static Comparison present(String key) {
         return new Comparison(key, Column.VERSION, Sign.GREATER, 0L);
     }
@@ -75,7 +77,8 @@ public record Comparison(
                     list.get(3),
                     list.size() == 5 ? (String) list.get(4) : null);
         }
-        throw new IllegalArgumentException(json + " is no comparison, such as [\"k\", \"version\", \"=\", 3]");
+        throw new IllegalArgumentException(
+                json + " is not a comparison; expected a list such as [\"k\", \"version\", \"=\", 3]");
     }
 
     List<Object> json() {
@@ -83,12 +86,12 @@ public record Comparison(
         return end == null ? List.of(key, name, sign.text, operand) : List.of(key, name, sign.text, operand, end);
     }
 
-    /** Whether it holds for what there is of its {@link #keys}. */
+    /** Returns whether the condition holds, given the entries that exist in its {@link #keys}. */
     public boolean holdsForAll(List<Entry> entries) {
         return entries.isEmpty() ? holds(null) : entries.stream().allMatch(this::holds);
     }
 
-    /** Whether it holds for what the key has; null for nothing. */
+    /** Returns whether the condition holds for one entry; null stands for a missing key. */
     public boolean holds(@Nullable Entry entry) {
         return switch (column) {
             case VALUE ->
@@ -108,11 +111,10 @@ public record Comparison(
 
     @Override
     public String toString() {
-        return column.name().toLowerCase(Locale.ROOT) + " of " + keys() + " " + sign.text + " "
-                + Entry.shortened(operand.toString());
+        return column.fieldName() + "(" + keys() + ") " + sign.text + " " + Entry.shortened(operand.toString());
     }
 
-    /** How the key's value or number must stand to the operand. */
+    /** The comparison operator. */
     public enum Sign {
         EQUAL("="),
         NOT_EQUAL("!="),
@@ -131,7 +133,7 @@ public record Comparison(
                     return sign;
                 }
             }
-            throw new IllegalArgumentException("'" + text + "' is none of =, !=, >, <");
+            throw new IllegalArgumentException("'" + text + "' is not a comparison operator; use =, !=, > or <");
         }
 
         private boolean holds(int order) {

@@ -1,24 +1,27 @@
 package io.schism.checkers.replay;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key as a store holds it, and at the same time the change that made it so. In a history it is a list: {@code [key, modified]} for a
- * deletion, else {@code [key, modified, value, version, created]}, with the lease behind it when there is one. Immutable.
+ * A key-value pair with its metadata, like etcd's {@code KeyValue}. It also represents the watch event that produced
+ * it. In a history it is a list: {@code [key, modified]} for a deletion, otherwise {@code [key, modified, value,
+ * version, created]}, followed by the lease if there is one. Immutable.
  *
- * @param modified position of the change
- * @param value what was written, or null when the key was deleted
- * @param version how often the key was written since it was created, from 1; 0 for a deletion
- * @param created position at which the key was created; 0 for a deletion
- * @param lease the lease it goes with, 0 for none, or {@link #UNTOLD}
+ * @param modified the mod_revision
+ * @param value the value, or null if the key was deleted
+ * @param version the number of writes since the key was created, starting at 1; 0 for a deletion
+ * @param created the create_revision; 0 for a deletion
+ * @param lease the ID of the attached lease, 0 for none, or {@link #UNTOLD}
  */
 public record Entry(String key, long modified, @Nullable String value, long version, long created, long lease) {
-    /** The lease of an entry whose store does not say which one it goes with. */
+    /** The lease ID of an entry whose store does not report leases. */
     public static final long UNTOLD = -1;
 
     private static final int LONGEST_SHOWN = 80;
@@ -27,27 +30,27 @@ public record Entry(String key, long modified, @Nullable String value, long vers
         Objects.requireNonNull(key, "key");
     }
 
-    /** The deletion of a key. */
+    /** Returns the event that deletes a key at a revision. */
     public static Entry deletion(String key, long position) {
         return new Entry(key, position, null, 0, 0, 0);
     }
 
-    /** Whether this is the deletion of the key. */
+    /** Returns whether this entry is a deletion. */
     public boolean deleted() {
         return value == null;
     }
 
-    /** The same without its value, as it is answered when only keys were asked for. */
+    /** Returns a copy with an empty value, as a keys-only request returns it. */
     public Entry withoutValue() {
         return new Entry(key, modified, "", version, created, lease);
     }
 
-    /** The same without word of its lease. */
+    /** Returns a copy whose lease is unknown. */
     public Entry withoutLease() {
         return new Entry(key, modified, value, version, created, UNTOLD);
     }
 
-    /** The list that stands for it in a history. */
+    /** Returns the representation of this entry in a history. */
     public List<Object> json() {
         if (value == null) {
             return List.of(key, modified);
@@ -58,9 +61,9 @@ public record Entry(String key, long modified, @Nullable String value, long vers
     }
 
     /**
-     * Reads one from a history.
+     * Parses an entry from a history.
      *
-     * @throws IllegalArgumentException when it is none
+     * @throws IllegalArgumentException if the value is not an entry
      */
     static Entry of(@Nullable Object json) {
         if (json instanceof List<?> list
@@ -85,12 +88,13 @@ public record Entry(String key, long modified, @Nullable String value, long vers
                         list.size() == 5 ? 0 : (Long) Objects.requireNonNull(list.get(5)));
             }
         }
-        throw new IllegalArgumentException(json + " is no entry, such as [\"k\", 7, \"value\", 1, 7]");
+        throw new IllegalArgumentException(
+                json + " is not an entry; expected a list such as [\"k\", 7, \"value\", 1, 7]");
     }
 
     static List<Entry> listOf(@Nullable Object json) {
         if (!(json instanceof List<?> list)) {
-            throw new IllegalArgumentException(json + " is no list of entries");
+            throw new IllegalArgumentException(json + " is not a list of entries");
         }
         Entry[] entries = new Entry[list.size()];
         for (int i = 0; i < entries.length; i++) {
@@ -99,16 +103,34 @@ public record Entry(String key, long modified, @Nullable String value, long vers
         return Arrays.asList(entries);
     }
 
-    /** For people: {@code k = 17.0 (version 3)}. */
+    /** Formats this entry as a key-value pair: {@code k=17 (mod_revision=9, version=3)}. */
     @Override
     public String toString() {
-        if (value == null) {
-            return key + " deleted";
-        }
-        return key + (value.isEmpty() ? "" : " = " + shortened(value)) + " (version " + version + ")";
+        return describe(null);
     }
 
-    /** A value for people: of a long one, its two ends and its length. */
+    /** Formats this entry like {@link #toString}, and adds the fields that distinguish it from a similar entry. */
+    String describe(@Nullable Entry other) {
+        if (deleted()) {
+            return event() + " (mod_revision=" + modified + ")";
+        }
+        List<String> fields = new ArrayList<>(List.of("mod_revision=" + modified, "version=" + version));
+        if (other != null && modified == other.modified && version == other.version) {
+            fields.addAll(differences(other));
+        }
+        return pair() + " (" + String.join(", ", fields) + ")";
+    }
+
+    /** Formats this entry as a watch event: {@code PUT k=17} or {@code DELETE k}. */
+    String event() {
+        return (deleted() ? "DELETE " : "PUT ") + pair();
+    }
+
+    private String pair() {
+        return value == null || value.isEmpty() ? key : key + "=" + shortened(value);
+    }
+
+    /** Abbreviates a long value to its two ends and its length. */
     static String shortened(String value) {
         int length = value.length();
         return length <= LONGEST_SHOWN
@@ -116,33 +138,46 @@ public record Entry(String key, long modified, @Nullable String value, long vers
                 : value.substring(0, 20) + "…" + value.substring(length - 20) + " (" + length + " characters)";
     }
 
-    /**
-     * For people who compare this entry with the right one: in which field they differ, where their words do not show it, such as
-     * {@code " without its lease"}. Empty otherwise.
-     */
-    String difference(Entry right) {
-        if (equals(right) || !toString().equals(right.toString())) {
-            return "";
+    /** Returns the fields that differ from those of another entry with the same key and abbreviated value. */
+    private List<String> differences(Entry other) {
+        List<String> fields = new ArrayList<>();
+        if (!event().equals(other.event())) {
+            return fields;
         }
-        if (!Objects.equals(value, right.value)) {
-            return " with other characters in the middle";
+        if (!Objects.equals(value, other.value)) {
+            fields.add("value hash " + Integer.toHexString(Objects.hashCode(value)));
         }
-        if (modified != right.modified) {
-            return " of position " + modified + " instead of " + right.modified;
+        if (version != other.version) {
+            fields.add("version=" + version);
         }
-        if (created != right.created) {
-            return " created at position " + created + " instead of " + right.created;
+        if (created != other.created) {
+            fields.add("create_revision=" + created);
         }
-        if (lease == 0) {
-            return " without its lease";
+        if (lease != other.lease) {
+            fields.add("lease=" + lease);
         }
-        return " with lease " + lease + (right.lease == 0 ? " though it has none" : " instead of " + right.lease);
+        return fields;
     }
 
-    /** Entries for people, each with its {@link #difference} from the right one at the same place. */
-    static String words(List<Entry> told, List<Entry> right) {
-        return IntStream.range(0, told.size())
-                .mapToObj(i -> told.get(i) + (i < right.size() ? told.get(i).difference(right.get(i)) : ""))
+    /** Formats the events of one revision: {@code PUT a=1 and DELETE b}, or {@code no event}. */
+    static String events(List<Entry> events) {
+        return events(events, List.of());
+    }
+
+    /** Formats the events of one revision, each with the fields that distinguish it from its counterpart. */
+    static String events(List<Entry> events, List<Entry> others) {
+        StringJoiner text = new StringJoiner(" and ").setEmptyValue("no event");
+        for (int i = 0; i < events.size(); i++) {
+            List<String> fields = i < others.size() ? events.get(i).differences(others.get(i)) : List.of();
+            text.add(events.get(i).event() + (fields.isEmpty() ? "" : " (" + String.join(", ", fields) + ")"));
+        }
+        return text.toString();
+    }
+
+    /** Formats key-value pairs, each with the fields that distinguish it from its counterpart. */
+    static String words(List<Entry> entries, List<Entry> others) {
+        return IntStream.range(0, entries.size())
+                .mapToObj(i -> entries.get(i).describe(i < others.size() ? others.get(i) : null))
                 .collect(Collectors.joining(", ", "[", "]"));
     }
 }

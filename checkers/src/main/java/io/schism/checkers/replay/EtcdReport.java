@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -23,12 +24,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A report of etcd's robustness tests (etcd's repository, tests/robustness/report): files with requests ({@code operations.json}) and watches ({@code
- * watch.json}) of each client. {@link #read} takes them one by one, {@link #history} turns all of them into operations for the {@link #checker}: requests become
- * {@link StoreRequest}s, each watch one operation for {@link Watch}, and what a watch of all keys was told also {@code changes} for {@link Replay}.
+ * Imports a report of etcd's robustness tests ({@code tests/robustness/report} in the etcd repository), which has an
+ * {@code operations.json} and a {@code watch.json} for each client. {@link #read} parses one file, and {@link #history}
+ * converts all files into a history for {@link #checker}. Requests become {@link StoreRequest}s, each watch becomes one
+ * operation for {@link Watch}, and watches of all keys also become {@code changes} operations for {@link Replay}.
  *
- * <p>The files do not tell leases and creations of entries; {@link ReportedLog} works them out. Compactions and defragmentations change no key and are left
- * out. For one thread.
+ * <p>The files omit the lease and create_revision of entries; {@link ReportedLog} derives them. Compactions and
+ * defragmentations change no key and are skipped. Not thread-safe.
  */
 public final class EtcdReport {
     private static final String WATCH = "watch";
@@ -48,7 +50,7 @@ public final class EtcdReport {
         }
     }
 
-    /** Whether a file that begins so belongs to a report. */
+    /** Returns whether a file that starts with this text belongs to a report. */
     public static boolean begins(String head) {
         return head.matches(
                 "(?s)\\s*\\{\\s*\"(Client(Id|ID)\"\\s*:\\s*\\d+\\s*,\\s*\"Input\"\\s*:\\s*\\{\\s*\"Type"
@@ -56,10 +58,10 @@ public final class EtcdReport {
     }
 
     /**
-     * Takes a file of the report and leaves the stream open.
+     * Reads one file of the report. Does not close the stream.
      *
-     * @param name what it is called in messages
-     * @throws MalformedHistoryException when it is none; the message names file and line
+     * @param name the file name for error messages
+     * @throws MalformedHistoryException if the file is malformed; the message names the file and the line
      */
     public void read(InputStream in, String name) throws IOException {
         OperationJson.readValues(in, name, value -> {
@@ -75,7 +77,7 @@ public final class EtcdReport {
                 WatchStream watch = new WatchStream(
                         Fields.of(fields.get("Request")),
                         fields.list("Responses").stream().map(Fields::of).toList());
-                watch(watch, 0, new Moments()); // complains while the place in the file is known
+                watch(watch, 0, new Moments()); // Validate now, while the line number is known.
                 watches.add(watch);
             }
         });
@@ -83,7 +85,7 @@ public final class EtcdReport {
 
     // ---- the history
 
-    /** An operation and when it happened; at the same time invocations come first, so that the two overlap. */
+    /** An operation and its time. At equal times invocations sort first, so that the calls count as concurrent. */
     private record Moment(long time, boolean first, Operation operation) {}
 
     private static final class Moments {
@@ -109,9 +111,9 @@ public final class EtcdReport {
     }
 
     /**
-     * All that was read.
+     * Returns the history of all files that were read.
      *
-     * @throws MalformedHistoryException when requests of one client overlap
+     * @throws MalformedHistoryException if requests of one client overlap
      */
     public RecordedHistory history() {
         ReportedLog log = new ReportedLog(requests, watches);
@@ -142,25 +144,24 @@ public final class EtcdReport {
         }
         Optional<Told> rest = log.rest();
         if (rest.isPresent()) {
-            told(log.restFrom(), rest.get(), free, end + 1, moments);
+            addChanges(log.restFrom(), rest.get(), free, end + 1, moments);
         }
         return new RecordedHistory(History.of(moments.sorted()), Optional.empty(), notes());
     }
 
     private List<String> notes() {
-        return List.of("positions are etcd's revisions; how long leases last is not in the report"
-                + (leftOut == 0 ? "" : ", and " + leftOut + " compactions and defragmentations change no key")
-                + ", so that was not judged");
+        return List.of("lease expiration was not checked, because the report has no TTLs"
+                + (leftOut == 0 ? "" : "; skipped " + Amounts.count(leftOut, "compact or defragment request")));
     }
 
-    private static void told(long from, Told told, int process, long time, Moments moments) {
+    private static void addChanges(long from, Told batch, int process, long time, Moments moments) {
         moments.add(time, false, process, Operation.Type.INVOKE, "changes", new Changes(from, false).json(), null);
-        moments.add(time, false, process, Operation.Type.OK, "changes", told.json(), null);
+        moments.add(time, false, process, Operation.Type.OK, "changes", batch.json(), null);
     }
 
-    /** Each response tells all changes from the one before up to itself. */
+    /** Adds one {@code changes} operation per response, covering the revisions since the previous response. */
     private static void changes(WatchStream watch, int process, ReportedLog log, Moments moments) {
-        // Nothing can have changed at the first position, which is that of an empty store.
+        // Revision 1 is the empty store, so a watch from revision 2 is complete.
         long next = watch.from() == 2 ? 1 : watch.from();
         for (Fields response : watch.responses()) {
             List<Entry> changes = log.told(response);
@@ -172,12 +173,12 @@ public final class EtcdReport {
             }
             long from =
                     next == 0 ? changes.isEmpty() ? last + 1 : changes.get(0).modified() : next;
-            told(from, new Told(last, changes), process, response.number("Time", 0), moments);
+            addChanges(from, new Told(last, changes), process, response.number("Time", 0), moments);
             next = Math.max(from, last + 1);
         }
     }
 
-    /** One operation with all that the watch was told; returns when it ended. */
+    /** Adds one operation with all responses of a watch, and returns the time of the last response. */
     private static long watch(WatchStream watch, int process, Moments moments) {
         Map<String, Object> asked = new LinkedHashMap<>();
         asked.put("key", watch.request().text("Key", ""));
@@ -226,7 +227,7 @@ public final class EtcdReport {
 
     // ---- the verdict
 
-    /** What judges {@link #history}: requests and changes by {@link Replay}, watches by {@link Watch}. */
+    /** Returns the checker for {@link #history}: {@link Replay} for requests and changes, {@link Watch} for watches. */
     public static Checker checker() {
         return new Parts();
     }
@@ -250,7 +251,7 @@ public final class EtcdReport {
                 results.add(new Watch().check(watches, budget));
             }
             return results.isEmpty()
-                    ? CheckResult.unknown(name(), "the report holds no request and no watch")
+                    ? CheckResult.unknown(name(), "the report contains no requests and no watches")
                     : CheckResult.compose(name(), results);
         }
 

@@ -24,32 +24,34 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one request as a correct store would, on the state that the log has at a position, and holds the answer that was given against it. This is
- * the sequential specification of the store. For one request and one thread.
+ * The sequential specification of the store. Executes one request against the state of the change log at a revision,
+ * and compares the actual response with the expected one. Not thread-safe.
  */
 final class Execution {
     private final ChangeLog log;
     private final long base;
-    /** What this request has changed so far; a deleted key stays as its deletion. */
+    /** The changes of this request so far, by key. A deleted key maps to its deletion. */
     private final Map<String, Entry> own = new TreeMap<>();
 
     private final List<Entry> changes = new ArrayList<>();
     private @Nullable Contradiction contradiction;
 
-    /** What the current step reads, and at which revision. */
+    /** The keys that the current step reads; {@code revision} is the revision at which it reads them. */
     private List<Keys> scope = List.of();
 
     private long revision;
 
     /**
-     * What an answer says wrongly.
+     * A difference between the actual and the expected response.
      *
-     * @param words what was answered and what the store held
-     * @param key the key concerned, or null when it is not one key
+     * @param observed what the response contained
+     * @param expected a clause that states what was expected
+     * @param key the affected key, or null if there is no single key
      * @param scope the keys whose state decides the response
      * @param revision the revision of that state
      */
-    record Contradiction(String words, @Nullable String key, List<Keys> scope, long revision) {}
+    record Contradiction(
+            String observed, String expected, @Nullable String key, List<Keys> scope, long revision) {}
 
     private Execution(ChangeLog log, long base) {
         this.log = log;
@@ -57,10 +59,10 @@ final class Execution {
     }
 
     /**
-     * Runs a put, get, delete or transaction.
+     * Executes a put, append, get, delete or transaction.
      *
-     * @param base the position on whose state it runs; what it changes comes right after it
-     * @param given what was answered, or null when nobody knows
+     * @param base the revision whose state the request reads; its changes get the next revision
+     * @param given the actual response, or null if the request is indeterminate
      */
     static Execution of(ChangeLog log, long base, StoreRequest request, @Nullable StoreAnswer given) {
         Execution execution = new Execution(log, base);
@@ -68,14 +70,13 @@ final class Execution {
         return execution;
     }
 
-    /** What it changes, in order. */
+    /** Returns the changes that the request makes, in order. */
     List<Entry> changes() {
         return changes;
     }
 
-    /** The first thing in which the answer is wrong, or null. */
-    @Nullable
-    Contradiction contradiction() {
+    /** Returns the first mismatch in the response, or null if it is correct. */
+    @Nullable Contradiction contradiction() {
         return contradiction;
     }
 
@@ -104,8 +105,8 @@ final class Execution {
         Entry before = get(put.key());
         if (given != null && !Objects.equals(given.previous(), put.previous() ? before : null)) {
             contradict(
-                    "it was told that before there was " + words(given.previous(), before) + ", but there was "
-                            + words(before),
+                    prevKv(given.previous(), before),
+                    "expected " + prevKv(put.previous() ? before : null, given.previous()),
                     put.key());
         }
         long position = base + 1;
@@ -130,14 +131,15 @@ final class Execution {
     }
 
     private void decide(Txn txn, @Nullable Decided given) {
-        // Comparisons look at the state before the whole request, those of nested transactions too.
+        // Comparisons, including those of nested transactions, see the state before the whole request.
         boolean holds = txn.comparisons().stream()
                 .allMatch(comparison -> comparison.holdsForAll(log.range(comparison.keys(), base)));
         List<StoreAnswer> answers = given == null || given.succeeded() != holds ? List.of() : given.answers();
         if (given != null && given.succeeded() != holds) {
             contradict(
-                    (holds ? "its comparisons hold" : "one of its comparisons does not hold")
-                            + " there, but it went the other way",
+                    "succeeded=" + given.succeeded(),
+                    "expected succeeded=" + holds + ", because "
+                            + (holds ? "all comparisons hold" : "a comparison does not hold"),
                     scope.size() == 1 && scope.get(0).end() == null
                             ? scope.get(0).first()
                             : null);
@@ -153,16 +155,13 @@ final class Execution {
             return;
         }
         List<Entry> all = get.at() > 0 ? log.range(get.keys(), get.at()) : range(get.keys());
-        count("there", given.count(), all.size(), get.keys());
+        count("count", given.count(), all.size(), get.keys());
         if (get.part() == Part.COUNT) {
             return;
         }
         int size = get.limit() > 0 ? (int) Math.min(get.limit(), all.size()) : all.size();
         if (given.more() != (size < all.size())) {
-            contradict(
-                    "it was told that there are " + (given.more() ? "more keys" : "no more keys")
-                            + " than shown, which is wrong",
-                    null);
+            contradict("more=" + given.more(), "expected more=" + !given.more(), null);
         }
         List<Entry> right =
                 get.part() == Part.KEYS ? all.stream().map(Entry::withoutValue).toList() : all;
@@ -181,26 +180,31 @@ final class Execution {
         }
     }
 
-    /** Entries that are equal in the column by which they are sorted may come in any order, and the limit may fall anywhere among them. */
+    /** Compares sorted entries. Ties may come in any order, and the limit may cut between them. */
     private void compareSorted(Order order, List<Entry> given, List<Entry> all, int size) {
         Comparator<Entry> comparator = comparator(order);
         List<Entry> sorted = new ArrayList<>(all);
         sorted.sort(comparator);
         Set<Entry> left = new HashSet<>(all);
-        boolean right = given.size() == size;
-        for (int i = 0; i < size && right; i++) {
-            right = left.remove(given.get(i)) && comparator.compare(given.get(i), sorted.get(i)) == 0;
+        boolean matches = given.size() == size;
+        for (int i = 0; i < size && matches; i++) {
+            matches = left.remove(given.get(i)) && comparator.compare(given.get(i), sorted.get(i)) == 0;
         }
-        if (!right) {
+        if (!matches) {
             List<Entry> first = sorted.subList(0, size);
-            contradict("answered was " + Entry.words(given, first) + ", but by " + order + " there was " + first, null);
+            contradict(
+                    Entry.words(given, first),
+                    "expected " + Entry.words(first, given) + ", sorted by "
+                            + order.column().fieldName() + (order.descending() ? " in descending order" : ""),
+                    null);
         }
     }
 
-    private void count(String what, long given, int right, Keys keys) {
+    private void count(String field, long given, int right, Keys keys) {
         if (given != right) {
             contradict(
-                    "it was told that " + given + " keys were " + what + ", but it was " + right,
+                    field + "=" + given,
+                    keys.end() == null && right == 0 ? "the key did not exist" : "expected " + field + "=" + right,
                     keys.end() == null ? keys.first() : null);
         }
     }
@@ -214,26 +218,28 @@ final class Execution {
                 continue;
             }
             if (one.key().equals(other.key())) {
-                contradict("it was answered " + words(one, other) + ", but there was " + words(other), one.key());
+                contradict(one.describe(other), "expected " + other.describe(one), one.key());
             } else {
-                contradict("it was answered " + words(one) + " where " + words(other) + " belongs", other.key());
+                contradict(one.toString(), "expected " + other + " in its place", other.key());
             }
             return;
         }
         if (given.size() > common) {
             contradict(
-                    "it was answered " + words(given.get(common)) + ", which was not there",
+                    given.get(common).toString(),
+                    "expected no further key",
                     given.get(common).key());
         } else if (right.size() > common) {
             contradict(
-                    "it was not answered " + words(right.get(common)) + ", which was there",
+                    "no entry for " + right.get(common).key(),
+                    "expected " + right.get(common),
                     right.get(common).key());
         }
     }
 
-    private void contradict(String words, @Nullable String key) {
+    private void contradict(String observed, String expected, @Nullable String key) {
         if (contradiction == null) {
-            contradiction = new Contradiction(words, key, key == null ? scope : List.of(), revision);
+            contradiction = new Contradiction(observed, expected, key, key == null ? scope : List.of(), revision);
         }
     }
 
@@ -266,16 +272,8 @@ final class Execution {
         return new ArrayList<>(all.values());
     }
 
-    /** What was told, and in what it differs from the right entry where that does not show. */
-    private static String words(@Nullable Entry told, @Nullable Entry right) {
-        if (told == null || right == null || told.modified() != right.modified()) {
-            return words(told);
-        }
-        return words(told) + told.difference(right);
-    }
-
-    private static String words(@Nullable Entry entry) {
-        return entry == null ? "nothing" : entry + " of position " + entry.modified();
+    private static String prevKv(@Nullable Entry entry, @Nullable Entry other) {
+        return entry == null ? "no prev_kv" : "prev_kv " + entry.describe(other);
     }
 
     private static Comparator<Entry> comparator(Order order) {

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Members of a JSON object in a history: missing ones have a default, wrong ones are an {@link IllegalArgumentException} that names them. */
+/**
+ * Typed access to the members of a JSON object. A member of the wrong type causes an {@link IllegalArgumentException}
+ * that names it.
+ */
 final class Fields {
     private final Map<?, ?> object;
 
@@ -17,7 +20,7 @@ final class Fields {
         if (json instanceof Map<?, ?> map) {
             return new Fields(map);
         }
-        throw new IllegalArgumentException(json + " is no object");
+        throw new IllegalArgumentException(json + " is not a JSON object");
     }
 
     @Nullable Object get(String name) {
@@ -66,7 +69,7 @@ final class Fields {
                 "'" + name + "' (" + object.get(name) + ") must be " + wanted + " in " + object);
     }
 
-    /** Builds such an object; what equals the default is left out. */
+    /** Builds a JSON object and omits members that have their default value. */
     static final class Builder {
         private final Map<String, Object> object = new LinkedHashMap<>();
 

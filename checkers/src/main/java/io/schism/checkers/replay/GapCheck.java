@@ -51,20 +51,22 @@ final class GapCheck {
     private final Findings findings;
     private final BudgetMeter meter;
 
-    /** By key and revision: the changes that were acknowledged, and those that a response has shown. */
+    /** Maps each key and revision to the acknowledged changes. */
     private final NavigableMap<String, NavigableMap<Long, Change>> acknowledged = new TreeMap<>();
 
+    /** Maps each key and revision to the changes that a read or a watch returned. */
     private final Map<String, NavigableMap<Long, Change>> observed = new HashMap<>();
+
     private final NavigableMap<Long, List<Change>> byRevision = new TreeMap<>();
 
-    /** By key and value: the invocations that tried to put it. */
+    /** Maps each key and value to the indexes of the invocations that tried to put that value. */
     private final Map<List<String>, Set<Integer>> writers = new HashMap<>();
 
     private final Set<String> leased = new HashSet<>();
     private final Set<String> appended = new HashSet<>();
     private final NavigableMap<Long, List<Keys>> deletes = new TreeMap<>();
 
-    /** By invocation: what an indeterminate request may have deleted. */
+    /** Maps each invocation index to the keys that an indeterminate request may have deleted. */
     private final NavigableMap<Integer, List<Keys>> possibleDeletes = new TreeMap<>();
 
     private final Set<List<Object>> reported = new HashSet<>();
@@ -84,7 +86,7 @@ final class GapCheck {
             return request instanceof Get get && get.at() > 0 ? get.at() : changed ? revision - 1 : revision;
         }
 
-        /** Returns the entries that it read, without those that its own transaction wrote. */
+        /** Returns the entries that the step read, except those that its own transaction wrote. */
         List<Entry> entries() {
             List<Entry> entries = List.of();
             if (response instanceof Told told) {
@@ -226,7 +228,7 @@ final class GapCheck {
 
     private void checkEntry(Step step, Entry entry, long revision) {
         meter.work(WORK_PER_STEP);
-        String returned = entry + " with mod_revision " + entry.modified();
+        String returned = entry.toString();
         Change latest = latest(entry.key(), revision);
         if (latest != null && latest.revision() > entry.modified()) {
             lost(step, returned + " as of revision " + revision, latest, entry);
@@ -239,7 +241,7 @@ final class GapCheck {
         Change written = floor(acknowledged, entry.key(), entry.modified() - 1);
         for (Change earlier : new @Nullable Change[] {written, before}) {
             if (earlier != null && !canFollow(entry, earlier)) {
-                lost(step, returned + " and create_revision " + entry.created(), earlier, entry);
+                lost(step, returned + " with create_revision=" + entry.created(), earlier, entry);
                 return;
             }
         }
@@ -347,15 +349,14 @@ final class GapCheck {
         if (entry == null) {
             return (change.deletion() ? " deleted " : " wrote ") + change.key() + " at revision " + change.revision();
         }
-        return " returned " + entry + " with mod_revision " + change.revision()
-                + (entry.deleted() ? "" : " and create_revision " + entry.created());
+        return " returned " + entry + (entry.deleted() ? "" : " with create_revision=" + entry.created());
     }
 
     private void report(String title, String anomaly, Step step, String observation, Change change) {
         report(title, anomaly, step, observation, change, proof(change), null);
     }
 
-    /** Reports each change once, because later responses show the same damage again. */
+    /** Reports each change once, because later responses repeat the same anomaly. */
     private void report(
             String title,
             String anomaly,
@@ -387,6 +388,6 @@ final class GapCheck {
     }
 
     private static String describe(Operation operation) {
-        return (operation.f().equals("changes") ? "a watch" : operation.f()) + " by process " + operation.process();
+        return (operation.f().equals("changes") ? "a watch" : operation.f()) + " " + operation.origin();
     }
 }

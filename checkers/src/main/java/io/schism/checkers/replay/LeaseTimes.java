@@ -10,33 +10,36 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** How long every lease was promised to live, and who began to end one. For one thread. */
+/** Tracks the grants, keep-alives and revocations of all leases, to bound when each may expire. Not thread-safe. */
 final class LeaseTimes {
     private final Map<Long, List<Promise>> promises = new HashMap<>();
     private final Map<Long, Long> revocations = new HashMap<>();
-    /** By lease: where in the history its revocation was acknowledged. */
+    /** Maps each lease to the history index at which its revocation was acknowledged. */
     private final Map<Long, Integer> revoked = new HashMap<>();
-    /** When each term was first told of, by its number; terms only grow. */
+    /** Pairs of a term and the time at which it was first observed, in ascending order. */
     private final List<long[]> terms = new ArrayList<>();
 
-    /** By lease: when its last grant or renewal ended, whatever came of it. */
+    /** Maps each lease to the time at which its last grant or keep-alive completed, with any outcome. */
     private final Map<Long, Long> touched = new HashMap<>();
 
-    /** By term of a leader: when the first grant was answered in it. */
+    /** Maps each leader term to the time of the first grant response. */
     private final Map<Long, Long> led = new HashMap<>();
 
     private boolean clocksMoved;
 
-    /** A lease has so much time from the sending of its grant or renewal on. */
+    /** A grant or keep-alive. It guarantees the TTL from the time at which the request was sent. */
     private record Promise(int index, long told, long until, long seconds, long term, long leader) {}
 
-    /** By term of a leader: the highest position at which an answer was given in it. */
+    /** Maps each leader term to the highest revision in any response. */
     private final Map<Long, Long> reached = new HashMap<>();
 
-    /** By term of a leader: when the last grant that was answered in it had been sent. Until then, a majority followed that leader. */
+    /**
+     * Maps each leader term to the time at which the last acknowledged grant was sent. The leader had a quorum until
+     * then.
+     */
     private final Map<Long, Long> followed = new HashMap<>();
 
-    /** Takes note of a fault: with the clocks of nodes moved, nothing can be said about the time of leases. */
+    /** Records a fault. After a clock fault, lease timing cannot be checked. */
     void fault(Operation operation) {
         clocksMoved |= operation.f().equals("clock");
     }
@@ -62,9 +65,9 @@ final class LeaseTimes {
     }
 
     /**
-     * Somebody began to renew it.
+     * Records the invocation of a keep-alive.
      *
-     * @param ended when that call ended, whatever came of it; {@link Long#MAX_VALUE} when it never did
+     * @param ended the time of its completion, with any outcome; {@link Long#MAX_VALUE} if it never completed
      */
     void renewing(Operation invocation, long ended) {
         if (invocation.value() instanceof Map<?, ?> request && request.get("lease") instanceof Long lease) {
@@ -73,13 +76,15 @@ final class LeaseTimes {
     }
 
     /**
-     * For how long nothing can have prolonged a lease when a grant was sent, in nanoseconds, if that is too long; otherwise 0.
+     * Returns the nanoseconds for which nothing can have extended a lease when a later grant was sent, if the lease
+     * must have expired in that time; otherwise 0.
      *
-     * <p>Every new leader begins the time of all leases anew, and etcd adds an election time-out, which is less than the time of a lease. So time counts
-     * only under one leader and without faults. Stores whose answers name no leader are not judged.
+     * <p>A new leader restarts the TTL of all leases, and etcd adds an election timeout, which is shorter than the TTL.
+     * Therefore only time under a single leader and without faults counts. Stores that do not report the leader's term
+     * are not checked.
      *
-     * @param leader the term in which that grant was answered
-     * @param healed when the last fault was over
+     * @param leader the term in which the later grant was acknowledged
+     * @param healed the time at which the last fault was healed
      */
     long overdue(long lease, long sent, long leader, long healed) {
         List<Promise> all = promises.getOrDefault(lease, List.of());
@@ -112,22 +117,22 @@ final class LeaseTimes {
         return longest(lease, position, told).map(Promise::index).stream().toList();
     }
 
-    /** Whether it was granted before. */
+    /** Returns whether the lease has been granted. */
     boolean known(long lease) {
         return promises.containsKey(lease);
     }
 
-    /** Its revocation was acknowledged at this place of the history. */
+    /** Records that the revocation of a lease was acknowledged at a history index. */
     void revoked(long lease, int place) {
         revoked.putIfAbsent(lease, place);
     }
 
-    /** Whether its revocation had been acknowledged before this place of the history. */
+    /** Returns whether the revocation of a lease was acknowledged before a history index. */
     boolean revokedBefore(long lease, int place) {
         return revoked.getOrDefault(lease, Integer.MAX_VALUE) < place;
     }
 
-    /** Somebody began to revoke it, whatever came of that. */
+    /** Records the invocation of a revoke, regardless of its outcome. */
     void revoking(Operation invocation) {
         if (invocation.value() instanceof Map<?, ?> request && request.get("lease") instanceof Long lease) {
             revocations.merge(lease, invocation.time(), Math::min);
@@ -135,16 +140,18 @@ final class LeaseTimes {
     }
 
     /**
-     * How much too early a lease ended, in nanoseconds; 0 when it may have.
+     * Returns by how many nanoseconds a lease expired early, or 0 if its expiration is legal.
      *
-     * <p>In some versions of etcd, a leader that was paused and wakes up ends leases that were renewed at its successor (etcd-io/etcd#15247). Their
-     * answers name the term, and once it has changed, only the first promise counts, which every leader knows.
+     * <p>In some etcd versions, a leader that resumes after a pause revokes leases that its successor has kept alive
+     * (etcd-io/etcd#15247). Responses of those versions include the term. Once the term has changed, only the grant
+     * counts, because every leader knows of it.
      *
-     * <p>In every version a leader that was cut off goes on renewing from memory (etcd-io/etcd#18428). So a renewal counts only if its own term lasted
-     * until the keys went, or a later grant proves that its leader was not cut off. Every later leader then begins the lease's time anew.
+     * <p>In all versions, a partitioned leader keeps acknowledging keep-alives from memory (etcd-io/etcd#18428). A
+     * keep-alive therefore counts only if its term lasted until the keys were deleted, or if a later grant proves that
+     * its leader still had a quorum. In that case, every later leader restarts the TTL.
      *
-     * @param position where its keys went
-     * @param told when somebody was told that its keys are gone
+     * @param position the revision that deleted the keys of the lease
+     * @param told the time at which a client observed the deletion
      */
     long early(long lease, long position, long told) {
         Long revoked = revocations.get(lease);

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.BudgetMeter;
 import io.schism.checkers.BudgetMeter.SpentException;
@@ -33,34 +34,39 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges a whole store that says with every answer at which position of its history it stood (etcd's revision, a log index). The changes that its
- * members told to watches are put together into one log, the log is replayed, and every answer is held against the state at its position. There is
- * no search: what became of a request without an answer stands in the log.
+ * Checks a key-value store whose responses carry a revision, such as etcd's revision or a Raft log index. The checker
+ * assembles one change log from the watch events of all members, replays it, and compares each response with the state
+ * at its revision. No search is needed, because the log shows the outcome of every indeterminate request.
  *
- * <p>Operations are {@link StoreRequest}s, their {@code ok} completions {@link StoreAnswer}s. Checked are:
+ * <p>Invocations are {@link StoreRequest}s, and {@code ok} completions are {@link StoreAnswer}s. The checks are:
+ *
  * <ul>
- *   <li>the log: members agree on it, nothing is missing, versions add up ({@code members-disagree}, {@code changes-out-of-order},
- *       {@code change-missing});
- *   <li>watches of some keys: they are told what the log has of these keys, and what these had before ({@code watch-disagrees});
- *   <li>answers: each is what the state at its position gives ({@code wrong-answer});
- *   <li>changes: an acknowledged write is in the log at its position, with its whole effect ({@code lost-write}), and every change belongs to exactly
- *       one request ({@code position-shared}, {@code unasked-change}, {@code done-twice}, {@code refused-yet-done}, {@code torn-write});
- *   <li>real time: no answer stands before a position that had been told to anybody when the request was sent ({@code stale-read},
- *       {@code write-out-of-order}); serializable reads are left out;
- *   <li>leases and locks: keys live as long as their lease and go with it ({@code lease-ended-early}, {@code lease-never-ended}, {@code lease-left-keys}, {@code lease-outlived}, {@code lease-granted-twice}), and nobody is given a
- *       lock while an older key waits for it ({@code lock-held-twice}, {@code lock-not-released}).
+ *   <li>The log: members agree, events are ordered, and versions are consecutive ({@code members-disagree},
+ *       {@code changes-out-of-order}, {@code change-missing}).
+ *   <li>Watches of some keys: their events and prev_kv match the log ({@code watch-disagrees}).
+ *   <li>Responses: each matches the state at its revision ({@code wrong-answer}).
+ *   <li>Writes: an acknowledged write appears completely at its revision ({@code lost-write}), and every change belongs
+ *       to exactly one request ({@code position-shared}, {@code unasked-change}, {@code done-twice},
+ *       {@code refused-yet-done}, {@code torn-write}).
+ *   <li>Real-time order: no response has a lower revision than any client had observed when the request was sent
+ *       ({@code stale-read}, {@code write-out-of-order}). Serializable reads are exempt.
+ *   <li>Leases: keys live exactly as long as their lease ({@code lease-ended-early}, {@code lease-never-ended},
+ *       {@code lease-left-keys}, {@code lease-outlived}, {@code lease-granted-twice}).
+ *   <li>Locks: a lock is not granted while an older waiter's key exists ({@code lock-held-twice}), and a release
+ *       deletes the key ({@code lock-not-released}).
  * </ul>
  *
- * <p>Every value must be written by one request only. After a gap in the log, responses are compared with each other ({@link GapCheck}), and the verdict is invalid or unknown. The same
- * holds when a node did not tell its changes to the end. It takes time and memory in proportion to the history. Stateless.
+ * <p>Written values must be unique. After a gap in the log, responses are compared with each other ({@link GapCheck}),
+ * and the verdict is invalid or unknown. The verdict is not valid either if a node did not deliver its events up to the
+ * final revision. Time and memory are linear in the size of the history. Stateless.
  */
 public final class Replay implements Checker {
-    /** A lease may last twice its time and this much longer. Only then is it a violation. */
+    /** The grace period: a lease is overdue only after twice its TTL plus this duration. */
     public static final Duration LEASE_SLACK = Duration.ofSeconds(10);
 
     /**
-     * The evidence detail that is true if the only fault of a watch response is that the first events of a new watch
-     * have no previous value.
+     * The key of an evidence detail. Its value is true if the only defect of a watch response is that the first events
+     * of a new watch lack prev_kv.
      */
     public static final String LEADING_EVENTS_LACK_PREVIOUS = "leadingEventsLackPrevious";
 
@@ -78,36 +84,36 @@ public final class Replay implements Checker {
         return new Pass(history, budget).run();
     }
 
-    /** One check. */
+    /** The state of one check. */
     private static final class Pass {
         private final History history;
         private final Findings findings;
         private final ChangeLog log;
         private final LeaseTimes leases = new LeaseTimes();
         private final ChangeSources sources;
-        /** What was found about answers; told at the end, when it is known who made the changes concerned. */
+        /** Violations are reported at the end, when the writer of every change is known. */
         private final List<Suspect> suspects = new ArrayList<>();
 
-        /** Checks of locks and elections that were won; they want to know all writes. */
+        /** Checks of acquired locks and won elections, deferred until all writes are attributed. */
         private final List<Runnable> won = new ArrayList<>();
 
-        /** The highest position that anybody has been told so far, and where in the history. */
+        /** The highest revision observed so far; {@code knownFrom} is the index of the response that returned it. */
         private long known;
 
         private int knownFrom;
-        /** The highest position at which anybody has begun to compact. */
+        /** The highest revision of any compaction requested so far. */
         private long compacted;
 
-        /** Place of the last answer to a grant that was judged. */
+        /** The history index of the last grant response that was checked. */
         private int lastGrant = NOBODY;
 
-        /** By process: the request that continues its watch, once that watch has delivered an event. */
+        /** Maps each process to the request that continues its watch, once that watch has delivered an event. */
         private final Map<Integer, Changes> continuations = new HashMap<>();
 
         private long judged;
         private long beyond;
         private final Map<String, Long> requests = new TreeMap<>();
-        /** By node: the position up to which it must tell its changes, and how far it came. */
+        /** Maps each node to the revision that its watch must reach, and the revision that it has reached. */
         private final Map<Long, long[]> tellings = new TreeMap<>();
 
         private final BudgetMeter meter;
@@ -127,7 +133,7 @@ public final class Replay implements Checker {
             } catch (SpentException e) {
                 spent = e.getMessage();
             }
-            // Released versions of etcd end leases early. Another violation must not hide behind that.
+            // Released etcd versions expire leases early. Report that last, so that it cannot hide another violation.
             suspects.sort(
                     Comparator.comparing((Suspect suspect) -> suspect.title().equals("lease-ended-early"))
                             .thenComparingInt(Suspect::index));
@@ -174,7 +180,10 @@ public final class Replay implements Checker {
             }
         }
 
-        /** The answer to a grant tells at once the position and who leads. Keys that are there must not have leases that ran out long before. */
+        /**
+         * Checks that no key has an overdue lease at the time of a grant. A grant response is used because it carries
+         * both the revision and the leader's term.
+         */
         private void leasesEnded(int place) {
             Operation sent = history.get(history.pairOf(place));
             Leased answer = (Leased) StoreAnswer.of(
@@ -191,9 +200,11 @@ public final class Replay implements Checker {
                     suspect(
                                     "lease-never-ended",
                                     place,
-                                    "nobody had renewed lease " + entry.lease() + " for " + overdue / 1_000_000
-                                            + " ms, without a fault or a change of leader, but its key " + entry
-                                            + " was still there at position " + answer.position(),
+                                    "Lease never expired: lease " + entry.lease() + " had no keep-alive for "
+                                            + Amounts.duration(overdue)
+                                            + ", with no fault or leader change, but its key " + entry.key()
+                                            + " still existed at revision " + answer.position()
+                                            + Witnesses.time(history.get(place)),
                                     entry.key(),
                                     answer.position())
                             .withLease(entry.lease());
@@ -231,7 +242,7 @@ public final class Replay implements Checker {
                 return;
             }
             if (answer.changed() && answer.position() == 0) {
-                findings.unfit(completion, "a change needs the position at which it was made, such as {\"at\": 5}");
+                findings.unfit(completion, "a write response needs its revision, such as {\"at\": 5}");
                 return;
             }
             if (request instanceof Changes asked) {
@@ -255,14 +266,16 @@ public final class Replay implements Checker {
                     suspect(
                                     "lease-granted-twice",
                                     place,
-                                    "lease " + leased.lease() + " was granted twice",
+                                    "Lease granted twice: " + request + " " + completion.origin() + " returned lease "
+                                            + leased.lease() + Witnesses.time(completion)
+                                            + ", which an earlier grant had returned",
                                     null,
                                     answer.position())
                             .withLease(leased.lease());
                 }
                 leases.prolonged(place, history.get(invocation), completion, leased);
                 if (request instanceof Renew) {
-                    return; // a node answers it from its own copy, however old
+                    return; // The revision of a keep-alive comes from the node's local state and may be stale.
                 }
             }
             boolean old = request instanceof Get get && get.at() > 0;
@@ -307,8 +320,8 @@ public final class Replay implements Checker {
                     suspect(
                             "lock-not-released",
                             place,
-                            request + " was answered at position " + answer.position() + ", but " + left
-                                    + " was still there",
+                            "Lock not released: " + returned(place, request, answer.position())
+                                    + ", but the key still existed",
                             release.key(),
                             answer.position());
                 }
@@ -322,7 +335,9 @@ public final class Replay implements Checker {
                 suspect(
                                 "wrong-answer",
                                 place,
-                                request + ", answered at position " + answer.position() + ": " + contradiction.words(),
+                                "Wrong response at revision " + answer.position() + ": " + request + " "
+                                        + history.get(place).origin() + " returned " + contradiction.observed()
+                                        + Witnesses.time(history.get(place)) + "; " + contradiction.expected(),
                                 contradiction.key(),
                                 contradiction.revision())
                         .withState(contradiction.scope());
@@ -332,8 +347,9 @@ public final class Replay implements Checker {
                     suspect(
                                     "lease-outlived",
                                     place,
-                                    request + " was acknowledged at position " + answer.position() + " with lease "
-                                            + change.lease() + ", which had been revoked before it was sent",
+                                    "Revoked lease accepted: " + returned(place, request, answer.position())
+                                            + ", but its lease " + change.lease()
+                                            + " had been revoked before the request was sent",
                                     change.key(),
                                     answer.position())
                             .withLease(change.lease());
@@ -354,22 +370,24 @@ public final class Replay implements Checker {
             if (position > before || (position == before && !changed)) {
                 return;
             }
-            Operation response = history.get(place);
             Operation witness = history.get(sources.knownFrom(invocation));
             suspect(
                             changed ? "write-out-of-order" : "stale-read",
                             place,
-                            (changed ? "Write out of order: " : "Stale read: ") + request + " by process "
-                                    + response.process()
-                                    + " returned revision " + position + Witnesses.time(response) + ", but process "
-                                    + witness.process() + " had received revision " + before + Witnesses.time(witness)
-                                    + ", before the request was sent",
+                            (changed ? "Write out of order: " : "Stale read: ") + returned(place, request, position)
+                                    + ", but " + Witnesses.alreadyReturned(witness, before),
                             changed ? null : changedKey(request, position),
                             position)
                     .withResponse(sources.knownFrom(invocation), before);
         }
 
-        /** The key by whose next change one sees that the read was old. */
+        /** Returns a clause such as {@code get k on n1 returned revision 330 at 4.124 s}. */
+        private String returned(int place, StoreRequest request, long position) {
+            Operation completion = history.get(place);
+            return request + " " + completion.origin() + " returned revision " + position + Witnesses.time(completion);
+        }
+
+        /** Returns the key of a single-key read if it changed after the revision, which shows the staleness; else null. */
         private @Nullable String changedKey(StoreRequest request, long position) {
             return request instanceof Get get
                             && get.keys().end() == null
@@ -381,15 +399,17 @@ public final class Replay implements Checker {
         private void acquired(int place, Acquire request, Acquired answer) {
             Entry own = log.get(answer.key(), answer.position());
             if (own == null) {
-                return; // etcd 3.4 does not look whether the waiting key still lives when its turn comes
-                // (etcd-io/etcd#11456)
+                // etcd 3.4 does not check that the waiter's key still exists when its turn comes (etcd-io/etcd#11456).
+                return;
             }
             if (answer.created() != 0 && answer.created() != own.created()) {
                 suspect(
                         "wrong-answer",
                         place,
-                        request.f() + " of " + request.name() + " was answered with " + own.key() + ", created at "
-                                + answer.created() + ", but that was created at " + own.created(),
+                        "Wrong response at revision " + answer.position() + ": " + request + " "
+                                + history.get(place).origin() + " returned " + own.key() + " with create_revision="
+                                + answer.created() + Witnesses.time(history.get(place)) + "; expected create_revision="
+                                + own.created(),
                         own.key(),
                         answer.position());
                 return;
@@ -399,10 +419,11 @@ public final class Replay implements Checker {
                     Suspect twice = suspect(
                                     "lock-held-twice",
                                     place,
-                                    request.f() + " of " + request.name() + " was won at position " + answer.position()
-                                            + " by "
-                                            + own.key() + ", created at " + own.created() + ", while " + waiting.key()
-                                            + ", created at " + waiting.created() + ", still had it",
+                                    (request.election() ? "Two election winners: " : "Lock held twice: ")
+                                            + returned(place, request, answer.position()) + " with owner " + own.key()
+                                            + " (create_revision=" + own.created() + "), but the older key "
+                                            + waiting.key() + " (create_revision=" + waiting.created()
+                                            + ") still existed",
                                     waiting.key(),
                                     answer.position())
                             .withRevision(own.created());
@@ -416,8 +437,9 @@ public final class Replay implements Checker {
         }
 
         /**
-         * Whether an older key was still there when a campaign was answered. etcd names the position at which the campaign began, not the one at which it was
-         * won; so what counts is whether a write that was sent after the answer came before the end of the older key.
+         * Returns whether an older key still existed when a campaign returned. etcd reports the revision at which the
+         * campaign began, not the one at which it was won. The key therefore counts only if a write sent after the
+         * response was applied before the key's deletion.
          */
         private boolean stillHeld(Entry waiting, int place, Acquired answer) {
             Entry gone = log.nextChange(waiting.key(), answer.position());
@@ -432,8 +454,8 @@ public final class Replay implements Checker {
                 suspect(
                         "lease-left-keys",
                         place,
-                        "lease " + request.lease() + " was revoked at position " + position + ", but its key " + entry
-                                + " was still there",
+                        "Key survived revocation: " + returned(place, request, position) + ", but its key "
+                                + entry.key() + " still existed",
                         entry.key(),
                         position);
                 return;
@@ -446,14 +468,14 @@ public final class Replay implements Checker {
             return suspect;
         }
 
-        /** Which node did not tell its changes to the end, or null. */
+        /** Describes a node whose watch did not reach the required revision, or returns null if there is none. */
         private @Nullable String silent() {
             for (Map.Entry<Long, long[]> each : tellings.entrySet()) {
                 long until = each.getValue()[0];
                 long told = each.getValue()[1];
                 if (told < until) {
-                    return "node n" + (each.getKey() + 1) + " told its changes up to position " + told
-                            + " only, not up to " + until;
+                    return "n" + (each.getKey() + 1) + " delivered events only up to revision " + told
+                            + "; expected revision " + until;
                 }
             }
             return null;
@@ -468,18 +490,21 @@ public final class Replay implements Checker {
             if (nothing != null) {
                 details.put("budgetExhausted", true);
             } else if (!log.complete()) {
-                nothing =
-                        "no watch received all changes from the beginning, so there is nothing to compare the answers with";
+                nothing = "no watch delivered all events from the first revision, so the responses cannot be replayed";
             } else if (beyond > 0) {
-                nothing = beyond + " responses could be checked only in part, because no watch delivered revision "
-                        + (log.end() + 1);
+                nothing = Amounts.count(beyond, "response")
+                        + " could be checked only in part, because no watch delivered revision " + (log.end() + 1);
                 details.put("partiallyChecked", beyond);
             } else if (judged == 0) {
-                nothing = "nothing was answered";
+                nothing = "no request succeeded";
             } else {
                 nothing = silent();
             }
-            return findings.result(details, nothing, judged + " answers fit the log of " + log.end() + " positions");
+            return findings.result(
+                    details,
+                    nothing,
+                    Amounts.count(judged, "response") + (judged == 1 ? " is" : " are") + " consistent with "
+                            + Amounts.count(log.end(), "revision"));
         }
     }
 }

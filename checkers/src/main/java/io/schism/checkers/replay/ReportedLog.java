@@ -18,15 +18,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that an {@link EtcdReport} knows of, with what its files leave out of each: the version, where the key was created, and its lease. Where no
- * watch of all keys was told of a position, an acknowledged write says what it changed there.
+ * The changes in an {@link EtcdReport}, completed with the fields that its files omit: version, create_revision and
+ * lease. Acknowledged writes supply the revisions that no watch of all keys delivered.
  */
 final class ReportedLog {
-    /** By position, in the order in which they were told: the new value of each key, null for a deletion. */
+    /** Maps each revision to the new value of each key in delivery order, or null for a deletion. */
     private final TreeMap<Long, Map<String, @Nullable String>> changes = new TreeMap<>();
 
     private final Map<Long, Map<String, Entry>> entries = new HashMap<>();
-    /** By key and value. */
+    /** Maps each key and value to the lease of the put. */
     private final Map<List<String>, Long> leases = new HashMap<>();
 
     private final Map<Long, Long> revocations = new HashMap<>();
@@ -131,7 +131,7 @@ final class ReportedLog {
         return leases.getOrDefault(List.of(key, value), 0L);
     }
 
-    /** An entry as it was answered; what the answer does not tell is that of the log. */
+    /** Returns an entry of a response, with its create_revision and lease taken from the log. */
     Entry entry(String key, long modified, String value, long version) {
         Entry known = entries.getOrDefault(modified, Map.of()).get(key);
         return known == null
@@ -139,7 +139,7 @@ final class ReportedLog {
                 : new Entry(key, modified, value, version, known.created(), known.lease());
     }
 
-    /** The changes in a response of a watch. */
+    /** Returns the events of a watch response. */
     List<Entry> told(Fields response) {
         List<Entry> told = new ArrayList<>();
         for (Object each : response.list("Events")) {
@@ -160,12 +160,12 @@ final class ReportedLog {
         return told;
     }
 
-    /** The first position that no watch of all keys was told of. */
+    /** Returns the first revision after those that watches of all keys delivered. */
     long restFrom() {
         return watched + 1;
     }
 
-    /** The changes from there on, as far as they are known without a gap. */
+    /** Returns the changes from {@link #restFrom} up to the first gap. */
     Optional<Told> rest() {
         List<Entry> rest = new ArrayList<>();
         long position = watched;

@@ -21,16 +21,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request of an {@link EtcdReport} and its answer.
+ * A request in an {@link EtcdReport} and its response.
  *
- * @param client number of the client; it sends one request after another
- * @param call when it was sent, in nanoseconds
- * @param end when it was answered or given up
- * @param input as it was sent
- * @param lease the lease that was granted, or 0
- * @param output the answer as the file has it
- * @param outcome what is known of it
- * @param error why it failed or why its outcome is unknown, or null
+ * @param client the client ID; each client sends its requests sequentially
+ * @param call the invocation time, in nanoseconds
+ * @param end the time of the response or timeout, in nanoseconds
+ * @param input the request
+ * @param lease the ID of the granted lease, or 0
+ * @param output the response as it appears in the file
+ * @param outcome ok, fail or info
+ * @param error the error of a failed or indeterminate request, otherwise null
  */
 record ReportedRequest(
         int client,
@@ -42,9 +42,9 @@ record ReportedRequest(
         Operation.Type outcome,
         @Nullable String error) {
     /**
-     * Reads one, or answers null for a request that changes no key.
+     * Parses a request. Returns null for a compaction or defragmentation.
      *
-     * @throws IllegalArgumentException when it is none; the message says what is wrong
+     * @throws IllegalArgumentException if the request is malformed
      */
     static @Nullable ReportedRequest of(Fields fields) {
         Fields sent = Fields.of(fields.get("Input"));
@@ -68,19 +68,19 @@ record ReportedRequest(
                         : refused.isEmpty() && !input.readOnly() ? Operation.Type.INFO : Operation.Type.FAIL,
                 answered ? null : refused + error);
         if (answered) {
-            request.answer(new ReportedLog(List.of(), List.of())); // complains while the place in the file is known
+            request.answer(new ReportedLog(List.of(), List.of())); // Validate now, while the line number is known.
         }
         return request;
     }
 
-    /** The position of its answer; 0 where it has none. */
+    /** Returns the revision of the response, or 0 if it has none. */
     long position() {
         return Math.max(0, output.number("Revision", 0));
     }
 
-    // ---- what was sent
+    // ---- requests
 
-    /** The request, or null for one that concerns no key. */
+    /** Returns the request, or null for a compaction or defragmentation. */
     private static @Nullable StoreRequest request(Fields input) {
         String type = input.text("Type");
         return switch (type) {
@@ -145,16 +145,16 @@ record ReportedRequest(
         return steps;
     }
 
-    /** A value; of a long one the report has only the hash. */
+    /** Returns a value as text. The report stores only the hash of a long value. */
     static String text(@Nullable Object value) {
         Fields fields = Fields.of(value);
         long hash = fields.number("Hash", 0);
         return hash == 0 ? fields.text("Value", "") : "value with hash " + hash;
     }
 
-    // ---- answers
+    // ---- responses
 
-    /** The answer, with what the file leaves out of its entries. */
+    /** Returns the response, with the fields that the file omits taken from the log. */
     StoreAnswer answer(ReportedLog log) {
         long position = position();
         if (input instanceof Get get) {

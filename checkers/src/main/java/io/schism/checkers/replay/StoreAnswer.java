@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.replay.StoreRequest.Acquire;
 import io.schism.checkers.replay.StoreRequest.Append;
 import io.schism.checkers.replay.StoreRequest.Changes;
@@ -15,31 +16,31 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store answered, and at which position: the place in its one order of changes up to which its state had come (etcd: the revision in the
- * header). {@link #json} is the value of the {@code ok} completion in a history, {@link #of} reads it back. Immutable.
+ * The response to a {@link StoreRequest}, with the revision of the store (in etcd, the revision in the response
+ * header). {@link #json} is the value of the {@code ok} completion in a history, and {@link #of} parses it. Immutable.
  */
 public sealed interface StoreAnswer {
-    /** Where the store stood; 0 inside a transaction when the store does not say. */
+    /** Returns the revision of the store, or 0 for a step of a transaction if the store does not report it. */
     long position();
 
-    /** The value in a history. */
+    /** Returns the representation of this response in a history. */
     Map<String, Object> json();
 
-    /** Whether it says that something was changed, and so has its position to itself. */
+    /** Returns whether the request changed the store, and therefore created this revision. */
     default boolean changed() {
         return false;
     }
 
     /**
-     * Reads the answer to this request.
+     * Parses the response to a request.
      *
-     * @throws IllegalArgumentException when it is none; the message says what is wrong
+     * @throws IllegalArgumentException if the value is not a response to this request
      */
     static StoreAnswer of(StoreRequest request, @Nullable Object json) {
         Fields fields = Fields.of(json);
         long position = fields.number("at", 0);
         if (position < 0) {
-            throw new IllegalArgumentException("position " + position + " must not be negative");
+            throw new IllegalArgumentException("revision (" + position + ") must not be negative");
         }
         if (request instanceof Put || request instanceof Append) {
             return new Written(position, fields.get("previous") == null ? null : Entry.of(fields.get("previous")));
@@ -80,9 +81,9 @@ public sealed interface StoreAnswer {
     }
 
     /**
-     * A key was written.
+     * The response to a put or an append.
      *
-     * @param previous what it had before, when that was asked for and there was something
+     * @param previous the prev_kv, or null if it was not requested or the key did not exist
      */
     record Written(long position, @Nullable Entry previous) implements StoreAnswer {
         @Override
@@ -99,10 +100,10 @@ public sealed interface StoreAnswer {
     }
 
     /**
-     * Keys were read.
+     * The response to a get.
      *
-     * @param count how many there are, whatever the limit
-     * @param more whether the limit left some out
+     * @param count the number of keys in the range, regardless of the limit
+     * @param more whether the limit excluded some keys
      */
     record Found(long position, long count, boolean more, List<Entry> entries) implements StoreAnswer {
         @Override
@@ -116,10 +117,10 @@ public sealed interface StoreAnswer {
     }
 
     /**
-     * Keys were deleted, or there were none.
+     * The response to a delete.
      *
-     * @param count how many
-     * @param previous what they had, when that was asked for
+     * @param count the number of deleted keys, possibly 0
+     * @param previous the prev_kvs, if they were requested
      */
     record Deleted(long position, long count, List<Entry> previous) implements StoreAnswer {
         @Override
@@ -137,10 +138,10 @@ public sealed interface StoreAnswer {
     }
 
     /**
-     * A transaction was run.
+     * The response to a transaction.
      *
-     * @param succeeded whether its comparisons held
-     * @param answers one for each step of the branch that was taken
+     * @param succeeded whether all comparisons held
+     * @param answers one response for each step of the branch that ran
      */
     record Decided(long position, boolean succeeded, List<StoreAnswer> answers) implements StoreAnswer {
         private static Decided of(Txn txn, long position, Fields fields) {
@@ -148,8 +149,8 @@ public sealed interface StoreAnswer {
             List<StoreRequest> steps = succeeded ? txn.then() : txn.otherwise();
             List<?> json = fields.list("answers");
             if (json.size() != steps.size()) {
-                throw new IllegalArgumentException(
-                        json.size() + " answers to " + steps.size() + " steps of a transaction");
+                throw new IllegalArgumentException("the transaction has " + Amounts.count(steps.size(), "step")
+                        + " but " + Amounts.count(json.size(), "response"));
             }
             List<StoreAnswer> answers = new ArrayList<>(steps.size());
             for (int i = 0; i < steps.size(); i++) {
@@ -176,14 +177,16 @@ public sealed interface StoreAnswer {
     }
 
     /**
-     * A lease was granted or renewed.
+     * The response to a lease grant or keep-alive.
      *
-     * @param seconds the time it has from the sending of the request on
-     * @param term the leader's term, when another leader may not know of a renewal (etcd-io/etcd#15247); 0 when every leader keeps to it
-     * @param leader the leader's term, when only a leader that was cut off can have confirmed a renewal in vain (etcd-io/etcd#18428); 0 when none can
+     * @param seconds the TTL in seconds, counted from when the request was sent
+     * @param term the leader's term, if a former leader may revoke the lease without knowing of a keep-alive
+     *     (etcd-io/etcd#15247); otherwise 0
+     * @param leader the leader's term, if a stale leader may acknowledge a keep-alive that has no effect
+     *     (etcd-io/etcd#18428); otherwise 0
      */
     record Leased(long position, long lease, long seconds, long term, long leader) implements StoreAnswer {
-        /** Of a store whose leaders are never cut off without knowing it. */
+        /** Creates a response of a store in which a stale leader cannot acknowledge keep-alives. */
         public Leased(long position, long lease, long seconds, long term) {
             this(position, lease, seconds, term, 0);
         }
@@ -200,10 +203,10 @@ public sealed interface StoreAnswer {
     }
 
     /**
-     * A lock or leadership was won.
+     * The response to a successful lock or campaign request.
      *
-     * @param key the key that holds it
-     * @param created where that key was created, or 0 when the store does not say
+     * @param key the key that represents ownership
+     * @param created the create_revision of that key, or 0 if the store does not report it
      */
     record Acquired(long position, String key, long created) implements StoreAnswer {
         @Override
@@ -215,7 +218,7 @@ public sealed interface StoreAnswer {
         }
     }
 
-    /** It was done; there is nothing else to say. */
+    /** A response that carries only the revision. */
     record Done(long position) implements StoreAnswer {
         @Override
         public Map<String, Object> json() {
@@ -224,14 +227,14 @@ public sealed interface StoreAnswer {
     }
 
     /**
-     * Changes were told.
+     * A batch of watch events.
      *
-     * @param position these are all changes from the position asked for up to here
-     * @param changes in their order
-     * @param previous what their keys had before, in the same order, when that was asked for; nothing for a key that was not there
+     * @param position the revision up to which the events are complete, from the requested start revision
+     * @param changes the events, in order
+     * @param previous the prev_kv of each event in the same order, if requested; omitted for keys that did not exist
      */
     record Told(long position, List<Entry> changes, List<Entry> previous) implements StoreAnswer {
-        /** Without what the keys had before. */
+        /** Creates a response without prev_kv. */
         public Told(long position, List<Entry> changes) {
             this(position, changes, List.of());
         }

@@ -6,28 +6,29 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asks of a store that answers with positions; etcd's requests in plain words. {@link #f()} and {@link #json()} are the function and
- * the value of its invocation in a history, {@link #of} reads them back. Immutable.
+ * A request to a revisioned key-value store, modeled on etcd's API. {@link #f()} and {@link #json()} are the function
+ * and the value of its invocation in a history, and {@link #of} parses them. Immutable.
  */
 public sealed interface StoreRequest {
-    /** The function in a history: {@code put}, {@code get}, {@code txn}, … */
+    /** Returns the function name in a history, such as {@code put}, {@code get} or {@code txn}. */
     String f();
 
-    /** The value in a history; what has its default is left out. */
+    /** Returns the value in a history. Fields that have their default value are omitted. */
     Map<String, Object> json();
 
-    /** Whether it cannot change anything. */
+    /** Returns whether this request can never change the store. */
     default boolean readOnly() {
         return false;
     }
 
     /**
-     * Reads a request from an invocation.
+     * Parses the request of an invocation.
      *
-     * @throws IllegalArgumentException when it is none; the message says what is wrong
+     * @throws IllegalArgumentException if the function is unknown or the value is malformed
      */
     static StoreRequest of(String f, @Nullable Object json) {
         Fields fields = Fields.of(json);
@@ -61,7 +62,7 @@ public sealed interface StoreRequest {
                         fields.get("key") == null
                                 ? null
                                 : new Watched(keys(fields), fields.flag("previous"), fields.number("beside", 0)));
-            default -> throw new IllegalArgumentException("'" + f + "' is no request of a store");
+            default -> throw new IllegalArgumentException("'" + f + "' is not a store request");
         };
     }
 
@@ -76,9 +77,9 @@ public sealed interface StoreRequest {
     /**
      * Writes a key.
      *
-     * @param value no other request may write the same
-     * @param lease the lease the key goes with, or 0
-     * @param previous whether to answer what the key had before
+     * @param value the value, which must be unique among all requests
+     * @param lease the ID of the lease to attach, or 0
+     * @param previous whether to return prev_kv
      */
     record Put(String key, String value, long lease, boolean previous) implements StoreRequest {
         public Put {
@@ -86,7 +87,7 @@ public sealed interface StoreRequest {
             Objects.requireNonNull(value, "value");
         }
 
-        /** Without a lease, and without an answer what the key had. */
+        /** Creates a put without a lease and without prev_kv. */
         public Put(String key, String value) {
             this(key, value, 0, false);
         }
@@ -108,11 +109,13 @@ public sealed interface StoreRequest {
 
         @Override
         public String toString() {
-            return "put " + key + " = " + Entry.shortened(value);
+            return "put " + key + "=" + Entry.shortened(value);
         }
     }
 
-    /** Adds an element to the end of a key's value, after a single space when there is one already. Not every store can. */
+    /**
+     * Appends an element to a key's value, separated by one space from any existing value. Not all stores support it.
+     */
     record Append(String key, String element) implements StoreRequest {
         @Override
         public String f() {
@@ -124,7 +127,7 @@ public sealed interface StoreRequest {
             return new Fields.Builder().put("key", key).put("element", element).build();
         }
 
-        /** The put that does the same where the key has this; null for nothing. */
+        /** Returns the equivalent put, given the key's current entry (null if the key does not exist). */
         public Put after(@Nullable Entry before) {
             return before == null
                     ? new Put(key, element)
@@ -138,13 +141,13 @@ public sealed interface StoreRequest {
     }
 
     /**
-     * Reads keys.
+     * Reads a key or a range.
      *
-     * @param at the position to read at, or 0 for the newest state
-     * @param limit how many entries at most, or 0 for all
-     * @param order in which order, or null for the order of keys
-     * @param part what to answer of each
-     * @param serializable whether the node may answer from its own copy, however old
+     * @param at the revision to read at, or 0 for the latest
+     * @param limit the maximum number of entries, or 0 for no limit
+     * @param order the sort order, or null to sort by key
+     * @param part what to return for each key
+     * @param serializable whether the node may serve the read from its local, possibly stale, state
      */
     record Get(Keys keys, long at, long limit, @Nullable Order order, Part part, boolean serializable)
             implements StoreRequest {
@@ -153,12 +156,12 @@ public sealed interface StoreRequest {
             Objects.requireNonNull(part, "part");
         }
 
-        /** The newest state of these keys, all of it. */
+        /** Creates a linearizable read of all entries in a range at the latest revision. */
         public Get(Keys keys) {
             this(keys, 0, 0, null, Part.ENTRIES, false);
         }
 
-        /** The newest state of this key. */
+        /** Creates a linearizable read of one key at the latest revision. */
         public Get(String key) {
             this(Keys.one(key));
         }
@@ -197,20 +200,20 @@ public sealed interface StoreRequest {
 
         @Override
         public String toString() {
-            return "get " + keys + (at == 0 ? "" : " as of position " + at);
+            return "get " + keys + (at == 0 ? "" : " (revision=" + at + ")");
         }
     }
 
-    /** What a {@link Get} answers of each key. */
+    /** The data that a {@link Get} returns. */
     enum Part {
         ENTRIES,
-        /** Entries without their values. */
+        /** Entries without their values (etcd's keys_only). */
         KEYS,
-        /** Only how many there are. */
+        /** Only the number of keys (etcd's count_only). */
         COUNT
     }
 
-    /** By what entries are sorted. */
+    /** A field of an entry that requests can sort by or compare. */
     enum Column {
         KEY,
         VERSION,
@@ -218,7 +221,16 @@ public sealed interface StoreRequest {
         MODIFIED,
         VALUE;
 
-        /** Sorts entries by this column, the smallest first. */
+        /** Returns etcd's name for this field. */
+        String fieldName() {
+            return switch (this) {
+                case CREATED -> "create_revision";
+                case MODIFIED -> "mod_revision";
+                case KEY, VERSION, VALUE -> name().toLowerCase(Locale.ROOT);
+            };
+        }
+
+        /** Returns a comparator that sorts entries by this field in ascending order. */
         public Comparator<Entry> comparator() {
             return switch (this) {
                 case KEY -> Comparator.comparing(Entry::key);
@@ -230,7 +242,7 @@ public sealed interface StoreRequest {
         }
     }
 
-    /** In which order entries are answered; in a history {@code version} or {@code -version}. */
+    /** The sort order of a {@link Get}. In a history it is {@code version}, or {@code -version} for descending. */
     record Order(Column column, boolean descending) {
         static Order of(String text) {
             boolean descending = text.startsWith("-");
@@ -243,9 +255,9 @@ public sealed interface StoreRequest {
         }
     }
 
-    /** Deletes keys; deleting what is not there changes nothing. */
+    /** Deletes a key or a range. Deleting a missing key does not create a revision. */
     record Delete(Keys keys, boolean previous) implements StoreRequest {
-        /** Only this key. */
+        /** Creates a delete of one key, without prev_kv. */
         public Delete(String key) {
             this(Keys.one(key), false);
         }
@@ -267,11 +279,11 @@ public sealed interface StoreRequest {
     }
 
     /**
-     * When all comparisons hold, the steps of {@code then}, else those of {@code otherwise}: all of them at one position. All comparisons, those of
-     * nested transactions too, look at the state before the first step.
+     * Runs the {@code then} steps if all comparisons hold, and the {@code otherwise} steps if not, atomically in one
+     * revision. All comparisons, including those of nested transactions, see the state before the first step.
      *
-     * @param then puts, appends, gets, deletes and transactions
-     * @param otherwise the same
+     * @param then the success branch: puts, appends, gets, deletes and transactions
+     * @param otherwise the failure branch, with the same kinds of steps
      */
     record Txn(List<Comparison> comparisons, List<StoreRequest> then, List<StoreRequest> otherwise)
             implements StoreRequest {
@@ -281,17 +293,17 @@ public sealed interface StoreRequest {
             otherwise = List.copyOf(otherwise);
         }
 
-        /** Does nothing when a comparison does not hold. */
+        /** Creates a transaction with an empty failure branch. */
         public Txn(List<Comparison> comparisons, List<StoreRequest> then) {
             this(comparisons, then, List.of());
         }
 
-        /** Does these steps, whatever there is. */
+        /** Returns an unconditional transaction. */
         public static Txn of(StoreRequest... steps) {
             return new Txn(List.of(), List.of(steps));
         }
 
-        /** The same steps, but only when this holds too. */
+        /** Returns a copy with one more comparison. */
         public Txn onlyIf(Comparison comparison) {
             List<Comparison> all = new ArrayList<>(comparisons);
             all.add(comparison);
@@ -308,7 +320,8 @@ public sealed interface StoreRequest {
             List<StoreRequest> steps = new ArrayList<>(json.size());
             for (Object each : json) {
                 if (!(each instanceof List<?> step) || step.size() != 2 || !(step.get(0) instanceof String f)) {
-                    throw new IllegalArgumentException(each + " is no step, such as [\"put\", {…}]");
+                    throw new IllegalArgumentException(
+                            each + " is not a transaction step; expected a list such as [\"put\", {…}]");
                 }
                 steps.add(StoreRequest.of(f, step.get(1)));
             }
@@ -346,12 +359,16 @@ public sealed interface StoreRequest {
 
         @Override
         public String toString() {
-            return "txn" + (comparisons.isEmpty() ? "" : " if " + comparisons) + " then " + then
-                    + (otherwise.isEmpty() ? "" : " else " + otherwise);
+            return "txn" + (comparisons.isEmpty() ? "" : " if " + join(comparisons, " && ") + " then") + " "
+                    + join(then, "; ") + (otherwise.isEmpty() ? "" : " else " + join(otherwise, "; "));
+        }
+
+        private static String join(List<?> parts, String separator) {
+            return parts.stream().map(Object::toString).collect(Collectors.joining(separator, "{", "}"));
         }
     }
 
-    /** Makes a lease that ends after so many seconds unless it is renewed. */
+    /** Grants a lease with a TTL in seconds. */
     record Grant(long seconds) implements StoreRequest {
         @Override
         public String f() {
@@ -362,9 +379,14 @@ public sealed interface StoreRequest {
         public Map<String, Object> json() {
             return Map.of("seconds", seconds);
         }
+
+        @Override
+        public String toString() {
+            return "grant (TTL=" + seconds + " s)";
+        }
     }
 
-    /** Gives a lease its whole time again. */
+    /** Sends a keep-alive, which restarts the TTL of a lease. */
     record Renew(long lease) implements StoreRequest {
         @Override
         public String f() {
@@ -375,9 +397,14 @@ public sealed interface StoreRequest {
         public Map<String, Object> json() {
             return Map.of("lease", lease);
         }
+
+        @Override
+        public String toString() {
+            return "keep-alive of lease " + lease;
+        }
     }
 
-    /** Ends a lease, and deletes its keys at one position. */
+    /** Revokes a lease and deletes its keys in one revision. */
     record Revoke(long lease) implements StoreRequest {
         @Override
         public String f() {
@@ -388,9 +415,14 @@ public sealed interface StoreRequest {
         public Map<String, Object> json() {
             return Map.of("lease", lease);
         }
+
+        @Override
+        public String toString() {
+            return "revoke of lease " + lease;
+        }
     }
 
-    /** Lets the store forget what it held before this position; the state there stays. */
+    /** Discards the history before a revision. The state at that revision stays readable. */
     record Compact(long at) implements StoreRequest {
         @Override
         public String f() {
@@ -401,17 +433,22 @@ public sealed interface StoreRequest {
         public Map<String, Object> json() {
             return Map.of("at", at);
         }
+
+        @Override
+        public String toString() {
+            return "compact (revision=" + at + ")";
+        }
     }
 
     /**
-     * Waits in line for a lock ({@code lock}) or for leadership ({@code campaign}). The store makes a key {@code NAME/LEASE} (hexadecimal); who
-     * has the oldest key below the name has what all wait for.
+     * Waits for a lock ({@code lock}) or for leadership ({@code campaign}). The store creates the key
+     * {@code NAME/LEASE}, with the lease ID in hexadecimal. The oldest key under the name is the owner.
      *
-     * @param election whether it is a campaign
-     * @param value what the key is to hold; empty for a lock
+     * @param election whether this is a campaign
+     * @param value the value of the key; empty for a lock
      */
     record Acquire(boolean election, String name, long lease, String value) implements StoreRequest {
-        /** The key by which it waits. */
+        /** Returns the key that this request creates while it waits. */
         public String key() {
             return name + "/" + Long.toHexString(lease);
         }
@@ -429,13 +466,18 @@ public sealed interface StoreRequest {
                     .unless("", "value", value)
                     .build();
         }
+
+        @Override
+        public String toString() {
+            return f() + " " + name;
+        }
     }
 
     /**
-     * Gives a lock ({@code unlock}) or leadership ({@code resign}) back.
+     * Releases a lock ({@code unlock}) or leadership ({@code resign}).
      *
-     * @param key the key that {@link Acquire} was answered
-     * @param created its position of creation, as answered; only elections want it
+     * @param key the key that {@link Acquire} returned
+     * @param created the create_revision that it returned; only elections need it
      */
     record Release(boolean election, String name, String key, long created, long lease) implements StoreRequest {
         @Override
@@ -452,13 +494,19 @@ public sealed interface StoreRequest {
                     .put("lease", lease)
                     .build();
         }
+
+        @Override
+        public String toString() {
+            return f() + " " + key;
+        }
     }
 
     /**
-     * A watch of some keys.
+     * The options of a watch on a key or a range.
      *
-     * @param previous whether to tell with each change what the key had before
-     * @param beside how many more watches share its connection. Nobody writes their keys, so whatever they are told is wrong.
+     * @param previous whether events include prev_kv
+     * @param beside the number of additional watches on the same connection. Their keys are never written, so any event
+     *     that they deliver is a violation.
      */
     record Watched(Keys keys, boolean previous, long beside) {
         private Fields.Builder json() {
@@ -467,13 +515,13 @@ public sealed interface StoreRequest {
     }
 
     /**
-     * Asks for the changes from a position on, as far as the node tells them now.
+     * Polls a watch for the events that the node can deliver now.
      *
-     * @param from the first position wanted
-     * @param anew whether it has a watch to itself, instead of reading on from the one before
-     * @param until the position that the node must have told in the end, or 0 when it need not
-     * @param node which node that is, from 0; only looked at together with {@code until}
-     * @param watched whose changes are wanted; null for those of all keys, from which the log is put together
+     * @param from the start revision
+     * @param anew whether to open a new watch instead of continuing the previous one
+     * @param until the revision that the node must eventually deliver, or 0 for no requirement
+     * @param node the zero-based index of that node; used only with {@code until}
+     * @param watched the keys to watch, or null for all keys. The change log is built from watches of all keys.
      */
     record Changes(
             long from,
@@ -481,12 +529,12 @@ public sealed interface StoreRequest {
             long until,
             long node,
             @Nullable Watched watched) implements StoreRequest {
-        /** All changes, which the node may tell or not. */
+        /** Creates a watch of all keys that does not have to reach any revision. */
         public Changes(long from, boolean anew) {
             this(from, anew, 0, 0, null);
         }
 
-        /** The changes of these keys. */
+        /** Creates a watch of some keys. */
         public Changes(long from, Watched watched) {
             this(from, false, 0, 0, watched);
         }

@@ -1,5 +1,6 @@
 package io.schism.checkers.replay;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.replay.StoreAnswer.Told;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 final class Witnesses {
     private final History history;
 
-    /** By index in the history: the revisions to keep if the operation is a watch response. */
+    /** Maps each history index to the revisions to keep if the operation is a watch response. */
     private final SortedMap<Integer, Set<Long>> shown = new TreeMap<>();
 
     Witnesses(History history) {
@@ -74,6 +74,22 @@ final class Witnesses {
 
     /** Returns {@code " at 4.124 s"}, or nothing if the operation has no timestamp. */
     static String time(Operation operation) {
-        return operation.time() < 1_000_000 ? "" : String.format(Locale.ROOT, " at %.3f s", operation.time() / 1e9);
+        return Amounts.at(operation.time());
+    }
+
+    /** Returns the request of an invocation and where it was sent: {@code put k=v on n1}. */
+    static String request(Operation invocation) {
+        return StoreRequest.of(invocation.f(), invocation.value()) + " " + invocation.origin();
+    }
+
+    /** Returns the sender of a watch response: {@code n1}, or {@code the watch of process 3} if the node is unknown. */
+    static String watcher(Operation response) {
+        return (response.node() == null ? "the watch of " : "") + response.source();
+    }
+
+    /** Returns the clause that names the earlier response in a real-time violation. */
+    static String alreadyReturned(Operation response, long revision) {
+        return response.source() + " had already " + (response.node() == null ? "received" : "returned") + " revision "
+                + revision + time(response) + ", before the request was sent";
     }
 }

@@ -1,6 +1,7 @@
 /**
- * Judges a whole store by replaying its log of changes: {@link io.schism.checkers.replay.Replay}. Clients speak
- * {@link io.schism.checkers.replay.StoreRequest} and {@link io.schism.checkers.replay.StoreAnswer}, which are also the format of the history.
+ * Checks a revisioned key-value store by replaying its change log; see {@link io.schism.checkers.replay.Replay}.
+ * {@link io.schism.checkers.replay.StoreRequest} and {@link io.schism.checkers.replay.StoreAnswer} define both the
+ * client API and the history format.
  */
 @NullMarked
 package io.schism.checkers.replay;

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observations, sorted by who made which. Within one node they are in order of time.
+ * Observations grouped by kind. The observations of each node are in time order.
  *
- * @param nodes every node that was asked
- * @param standings by node
- * @param copies all digests
- * @param places where the copies were after which log entry
- * @param silences all questions without an answer
- * @param restores of the whole cluster; what a node said during one is left out
+ * @param nodes all nodes that were queried
+ * @param standings the status responses, by node
+ * @param copies all state hashes
+ * @param places the revision of each node after a log entry
+ * @param silences all queries that got no response
+ * @param restores the restores of the whole cluster; responses during a restore are excluded
  */
 record Answers(
         SortedSet<String> nodes,
@@ -71,42 +71,43 @@ record Answers(
                 .toList();
     }
 
-    /** How often the whole cluster had been restored when this was said. Only answers with equal numbers can be compared. */
+    /**
+     * Returns the number of cluster restores before an observation. Observations are comparable only if it is equal.
+     */
     long restoresBefore(Observation observation) {
         return restores.before(observation.occasion().asked());
     }
 
-    /** What a node said of itself, in order. */
+    /** Returns the status responses of a node, in order. */
     List<Standing> standings(String node) {
         return standings.getOrDefault(node, List.of());
     }
 
-    /** Those of its answers in which term, vote and leader belong together, in order. */
+    /** Returns the status responses of a node in which term, vote and leadership were read atomically, in order. */
     List<Standing> coherent(String node) {
         return standings(node).stream().filter(Standing::coherent).toList();
     }
 
-    /** Whether any node told its term, vote and leader together. Not every system or version can. */
+    /** Returns whether any node reported term, vote and leadership atomically. Not all systems and versions can. */
     boolean tellTerms() {
         return nodes.stream().anyMatch(node -> !coherent(node).isEmpty());
     }
 
-    /** Whether the nodes of this system say what they know to be committed; true as long as none has answered. */
+    /** Returns whether the nodes report their commit index. True if no node has responded. */
     boolean tellCommits() {
         return standings.isEmpty()
                 || standings.values().stream().flatMap(List::stream).anyMatch(said -> said.commit() != Standing.UNTOLD);
     }
 
-    /** Who never told its term, vote and leader together, as the end of a sentence; empty when all did. */
+    /** Returns a message suffix that names the nodes whose terms were not checked, or an empty string. */
     String withoutTerms() {
-        String silent =
-                silent(node -> coherent(node).isEmpty(), "said in one answer which term it is in and whether it leads");
-        return silent == null ? "" : "; left out: " + silent;
+        String silent = silent(node -> coherent(node).isEmpty(), "reported term and leadership atomically");
+        return silent == null ? "" : "; not checked: " + silent;
     }
 
-    /** Who never told how it stands, as a sentence; null when all did. */
+    /** Returns a message that names the nodes that never reported their status, or null if all did. */
     @Nullable String missingStandings() {
-        return silent(node -> standings(node).isEmpty(), "said how it stands");
+        return silent(node -> standings(node).isEmpty(), "reported its status");
     }
 
     private @Nullable String silent(Predicate<String> which, String what) {
@@ -118,12 +119,12 @@ record Answers(
                 + what;
     }
 
-    /** These answers, as the details of a finding. */
+    /** Formats status responses as the details of a violation. */
     static Map<String, @Nullable Object> shown(Standing... standings) {
         return Map.of("responses", Stream.of(standings).map(Answers::line).toList());
     }
 
-    /** One answer, as a line of a table. */
+    /** Formats one status response as a table row. */
     static Map<String, @Nullable Object> line(Standing standing) {
         Map<String, @Nullable Object> line = new LinkedHashMap<>();
         line.put("node", standing.node());

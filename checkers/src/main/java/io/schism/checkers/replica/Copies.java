@@ -1,5 +1,6 @@
 package io.schism.checkers.replica;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Findings;
 import io.schism.checkers.replica.Observation.Copy;
@@ -18,9 +19,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The same index holds the same entry and leaves the same state on every node (state machine safety: Ongaro and Ousterhout, 2014, figure 3):
- * digests of one position and one base are equal, and a copy is at the same position after the same entry. To be valid, every node must have
- * been compared after the run.
+ * Checks state machine safety (Ongaro and Ousterhout, 2014, figure 3): state hashes with the same revision and base are
+ * equal, and all nodes have the same revision after the same log entry. A valid verdict requires that all nodes were
+ * compared after the run.
  */
 record Copies(Answers answers) {
     static final String NAME = "state-hashes";
@@ -39,7 +40,7 @@ record Copies(Answers answers) {
         State last = null;
         for (Map.Entry<State, List<Copy>> each : states.entrySet()) {
             List<Copy> copies = each.getValue();
-            // It takes two nodes to compare, except in a cluster of one.
+            // A comparison needs two nodes, except in a single-node cluster.
             if (askedOf(copies).size() < Math.min(2, answers.nodes().size())) {
                 continue;
             }
@@ -47,7 +48,8 @@ record Copies(Answers answers) {
             if (differ(copies)) {
                 findings.add(
                         "unequal-copies",
-                        "at position " + each.getKey().position() + " the copies differ: " + camps(copies),
+                        "Replicas diverged at revision " + each.getKey().position() + ": the state hashes differ, "
+                                + camps(copies),
                         List.of(),
                         digests(copies));
             }
@@ -61,12 +63,12 @@ record Copies(Answers answers) {
         return findings.result(
                 details,
                 last == null ? missing() : null,
-                "all " + answers.nodes().size() + " nodes hold the same copy at position "
-                        + (last == null ? 0 : last.position()) + ", and what was compared at " + compared
-                        + (compared == 1 ? " position" : " positions") + " is equal");
+                Amounts.count(answers.nodes().size(), "node") + " with the same state hash at revision "
+                        + (last == null ? 0 : last.position()) + " (" + Amounts.count(compared, "revision")
+                        + " compared)");
     }
 
-    /** Finds nodes that applied the same log entries and are at different positions: one of them skipped a change. */
+    /** Finds nodes that have different revisions after the same log entry, which means that one skipped a change. */
     private void skipped(Findings findings) {
         Map<Long, SortedMap<Long, SortedSet<String>>> entries = new TreeMap<>();
         for (Place place : answers.places()) {
@@ -77,14 +79,14 @@ record Copies(Answers answers) {
         entries.forEach((applied, positions) -> {
             if (positions.size() > 1) {
                 Map<String, @Nullable Object> details = new TreeMap<>();
-                positions.forEach((position, nodes) ->
-                        nodes.forEach(node -> details.put(node, "position " + position + " after entry " + applied)));
+                positions.forEach((position, nodes) -> nodes.forEach(
+                        node -> details.put(node, "revision " + position + " at applied index " + applied)));
                 String where = positions.entrySet().stream()
-                        .map(each -> String.join(", ", each.getValue()) + " at position " + each.getKey())
+                        .map(each -> "revision " + each.getKey() + " on " + String.join(", ", each.getValue()))
                         .collect(Collectors.joining(" but "));
                 findings.add(
                         "unequal-copies",
-                        "after the same log entry (index " + applied + ") the copies differ: " + where,
+                        "Replicas diverged at applied index " + applied + ": " + where,
                         List.of(),
                         details);
             }
@@ -95,7 +97,9 @@ record Copies(Answers answers) {
         return copies.stream().map(Copy::node).collect(Collectors.toSet());
     }
 
-    /** Whether all nodes gave it after the run, whatever some gave before: a store in which nothing happens stays at its position. */
+    /**
+     * Returns whether every node reported this hash after the run. Earlier samples of the same revision do not count.
+     */
     private boolean complete(List<Copy> copies) {
         return askedOf(copies.stream().filter(copy -> copy.occasion().atRest()).toList())
                 .containsAll(answers.nodes());
@@ -105,7 +109,7 @@ record Copies(Answers answers) {
         return copies.stream().map(Copy::digest).distinct().count() > 1;
     }
 
-    /** {@code n1, n2 against n3}. */
+    /** Groups the nodes by hash, largest group first: {@code n1, n2 vs. n3}. */
     private static String camps(List<Copy> copies) {
         Map<Long, SortedSet<String>> camps = new LinkedHashMap<>();
         copies.forEach(copy ->
@@ -113,14 +117,14 @@ record Copies(Answers answers) {
         return camps.values().stream()
                 .sorted((one, other) -> Integer.compare(other.size(), one.size()))
                 .map(camp -> String.join(", ", camp))
-                .collect(Collectors.joining(" against "));
+                .collect(Collectors.joining(" vs. "));
     }
 
     private static Map<String, @Nullable Object> digests(List<Copy> copies) {
         Map<String, @Nullable Object> details = new TreeMap<>();
         copies.forEach(copy -> details.merge(
                 copy.node(),
-                "digest " + Long.toHexString(copy.digest()) + (copy.occasion().atRest() ? " after the run" : ""),
+                "hash " + Long.toHexString(copy.digest()) + (copy.occasion().atRest() ? " after the run" : ""),
                 (first, later) -> first.equals(later) ? first : first + ", " + later));
         return details;
     }
@@ -129,11 +133,11 @@ record Copies(Answers answers) {
         SortedSet<String> absent = new TreeSet<>(answers.nodes());
         answers.copies().stream().filter(copy -> copy.occasion().atRest()).forEach(copy -> absent.remove(copy.node()));
         if (answers.copies().stream().noneMatch(copy -> copy.occasion().atRest())) {
-            return "no node was asked for its copy after the run" + why(absent);
+            return "no state hash was collected after the run" + why(absent);
         }
         return absent.isEmpty()
-                ? "the nodes' copies could not be compared: their digests are of different positions or bases"
-                : "no digest after the run from " + String.join(", ", absent) + why(absent);
+                ? "the state hashes are not comparable: they have different revisions or compact revisions"
+                : "no state hash after the run from " + String.join(", ", absent) + why(absent);
     }
 
     private String why(SortedSet<String> absent) {

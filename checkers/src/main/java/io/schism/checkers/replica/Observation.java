@@ -10,7 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one node said when it was asked about itself, or that it said nothing. Times are nanoseconds since the start of the run. Immutable.
+ * The response of a node to a query about its own state, or the lack of a response. Times are nanoseconds since the
+ * start of the run. Immutable.
  */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
@@ -20,18 +21,18 @@ import org.jspecify.annotations.Nullable;
     @JsonSubTypes.Type(value = Observation.Silence.class, name = "no-response")
 })
 public sealed interface Observation {
-    /** The node that was asked. */
+    /** Returns the node that was queried. */
     String node();
 
-    /** When and on what occasion. */
+    /** Returns the timing of the query. */
     Occasion occasion();
 
     /**
-     * When a question was asked.
+     * The timing of a query.
      *
-     * @param asked before the question left
-     * @param answered after the answer had come, or was given up
-     * @param atRest true when the run was over: all faults healed, no client left
+     * @param asked a time before the query was sent
+     * @param answered a time after the response arrived or the query timed out
+     * @param atRest whether the run was over, with all faults healed and all clients stopped
      */
     record Occasion(
             @JsonProperty("time") long asked,
@@ -39,20 +40,23 @@ public sealed interface Observation {
             boolean atRest) {
         public Occasion {
             if (answered < asked) {
-                throw new IllegalArgumentException("an answer (" + answered + ") before its question (" + asked + ")");
+                throw new IllegalArgumentException(
+                        "the response time (" + answered + " ns) is before the request time (" + asked + " ns)");
             }
         }
     }
 
     /**
-     * How it stands.
+     * The Raft status of a node.
      *
-     * @param coherent whether term, vote and leads are of one moment, and the term is the one that a restart must not lose
-     * @param leads whether it leads in this term
-     * @param vote whom it voted for in this term; null when it did not vote or the system does not say
-     * @param leader the leader it knows of, or null
-     * @param commit last log index it knows to be committed; {@link #UNTOLD} when the system tells nothing but how far its copy is
-     * @param applied last log index it has applied; may have been read after {@code commit}
+     * @param coherent whether term, vote and leadership were read atomically, and the term is the one that must survive
+     *     a restart
+     * @param leads whether the node is the leader of this term
+     * @param vote the node that it voted for in this term, or null if it has not voted or the system does not report
+     *     votes
+     * @param leader the leader that it knows of, or null
+     * @param commit its commit index, or {@link #UNTOLD} if the system reports only the applied index
+     * @param applied its applied index, which may have been read after {@code commit}
      */
     record Standing(
             String node,
@@ -65,7 +69,7 @@ public sealed interface Observation {
             long commit,
             long applied)
             implements Observation {
-        /** Stands for an index that was not told. */
+        /** The value of an index that the node did not report. */
         public static final long UNTOLD = -1;
 
         public Standing {
@@ -75,10 +79,11 @@ public sealed interface Observation {
     }
 
     /**
-     * The digest of its copy.
+     * The hash of a node's state.
      *
-     * @param position of which the digest is: a log index or a revision
-     * @param base what the digest begins at; only digests with equal bases can be compared
+     * @param position the revision or log index of the hashed state
+     * @param base the start of the hashed range, such as etcd's compact revision. Only hashes with the same base are
+     *     comparable.
      */
     record Copy(
             String node,
@@ -94,11 +99,11 @@ public sealed interface Observation {
     }
 
     /**
-     * Where its copy is after a log entry: read so that the two belong together, when the run was over. A node that merely lags shows a lower
-     * index.
+     * The applied index and revision of a node, read consistently after the run. A node that only lags has a lower
+     * applied index.
      *
-     * @param applied index of the last entry applied
-     * @param position where the copy is after exactly that entry: a revision
+     * @param applied the index of the last applied entry
+     * @param position the revision after exactly that entry
      */
     record Place(
             String node,
@@ -112,10 +117,10 @@ public sealed interface Observation {
     }
 
     /**
-     * No answer.
+     * A query that got no usable response.
      *
-     * @param question what it was asked
-     * @param why what came instead
+     * @param question the kind of query
+     * @param why the error
      */
     record Silence(
             String node,
@@ -131,12 +136,12 @@ public sealed interface Observation {
         }
     }
 
-    /** What a node is asked. */
+    /** The kind of a query. */
     enum Question {
-        /** For a {@link Standing}. */
+        /** A query for a {@link Standing}. */
         @JsonProperty("status")
         STANDING,
-        /** For a {@link Copy}. */
+        /** A query for a {@link Copy}. */
         @JsonProperty("hash")
         COPY
     }

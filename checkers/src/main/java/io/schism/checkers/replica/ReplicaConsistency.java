@@ -1,5 +1,6 @@
 package io.schism.checkers.replica;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -19,22 +20,28 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must hold inside a system that replicates a log by Raft, judged by what its nodes say of themselves; evidence beside what its clients see.
- * Terms never go back and a vote is never changed ({@code terms}), a term has at most one leader ({@code leaders}), nothing is applied before it is
- * committed ({@code applied}), and all nodes hold the same copy at the same place of the log ({@code copies}). Anomalies: {@code term-went-back},
- * {@code vote-changed}, {@code two-leaders}, {@code applied-before-committed}, {@code unequal-copies}.
+ * Checks Raft's safety invariants against the state that the nodes report, complementing the client-side checkers. The
+ * result has four parts:
  *
- * <p>Of the history only the faults are used. A part for which answers are missing is unknown. Terms and leaders are left out, with the reason, where
- * nodes do not tell them in one answer. Of systems that tell nothing but their copies, only these are judged. A cluster that was restored from a snapshot begins anew: what its nodes said before is not compared with what
- * they say afterwards, and what they said meanwhile is left out. One pass; ignores the budget.
+ * <ul>
+ *   <li>{@code terms}: terms never decrease and votes never change ({@code term-went-back}, {@code vote-changed}).
+ *   <li>{@code leaders}: a term has at most one leader ({@code two-leaders}).
+ *   <li>{@code applied}: no entry is applied before it is committed ({@code applied-before-committed}).
+ *   <li>{@code state-hashes}: all nodes have the same state at the same log index ({@code unequal-copies}).
+ * </ul>
+ *
+ * <p>Only the faults are read from the history. A part is unknown if responses are missing. Terms and leaders are
+ * skipped, with a note, if nodes do not report them atomically. If a system reports only state hashes, only those are
+ * checked. Observations are never compared across a snapshot restore, and those made during a restore are ignored. Runs
+ * in one pass and ignores the budget.
  */
 public final class ReplicaConsistency implements Checker {
-    /** Its name. */
+    /** The name of this checker. */
     public static final String NAME = "replica-consistency";
 
     private final List<Observation> observations;
 
-    /** Judges these, in any order. */
+    /** Creates a checker for these observations, which may be in any order. */
     public ReplicaConsistency(List<Observation> observations) {
         this.observations = List.copyOf(observations);
     }
@@ -47,7 +54,7 @@ public final class ReplicaConsistency implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         if (observations.isEmpty()) {
-            return CheckResult.unknown(NAME, "no node was asked for its state");
+            return CheckResult.unknown(NAME, "no node status was collected");
         }
         Answers answers = Answers.of(observations, Restores.in(history));
         List<CheckResult> parts = new ArrayList<>();
@@ -64,7 +71,7 @@ public final class ReplicaConsistency implements Checker {
         return new CheckResult(NAME, worst, reason(parts, worst) + leftOut, details(answers), List.of(), parts);
     }
 
-    /** The parts that decided, or all of them when everything holds. */
+    /** Joins the reasons of the parts that have the worst verdict. */
     private static String reason(List<CheckResult> parts, Verdict worst) {
         return parts.stream()
                 .filter(part -> part.verdict() == worst)
@@ -73,7 +80,7 @@ public final class ReplicaConsistency implements Checker {
                 .collect(Collectors.joining("; "));
     }
 
-    /** How each node stood when it answered for the last time. */
+    /** Returns the last reported status of each node. */
     private static Map<String, @Nullable Object> details(Answers answers) {
         List<Map<String, @Nullable Object>> nodes = new ArrayList<>();
         for (String node : answers.nodes()) {
@@ -95,8 +102,8 @@ public final class ReplicaConsistency implements Checker {
     }
 
     /**
-     * At most one leader a term (election safety: Ongaro and Ousterhout, 2014, figure 3). Only what a node says of its own leadership counts; two in
-     * different terms at one time are no contradiction.
+     * Checks election safety: at most one leader per term (Ongaro and Ousterhout, 2014, figure 3). Only a node's claim
+     * about its own leadership counts. Simultaneous leaders of different terms are legal.
      */
     record Leaders(Answers answers) {
         static final String NAME = "leaders";
@@ -115,7 +122,7 @@ public final class ReplicaConsistency implements Checker {
                         Standing other = term.values().iterator().next();
                         findings.add(
                                 "two-leaders",
-                                "term " + standing.term() + " has two leaders, " + other.node() + " and "
+                                "Two leaders in term " + standing.term() + ": " + other.node() + " and "
                                         + standing.node(),
                                 List.of(),
                                 Answers.shown(other, standing));
@@ -128,14 +135,13 @@ public final class ReplicaConsistency implements Checker {
             details.put("leaders", byTerm);
             return findings.result(
                     details,
-                    leaders.isEmpty() ? "no node was seen leading" + answers.withoutTerms() : null,
+                    leaders.isEmpty() ? "no leader was observed" + answers.withoutTerms() : null,
                     leaders.size() == 1
-                            ? "one leader was seen, in "
-                                    + leaders.keySet().iterator().next()
-                            : "each of " + leaders.size() + " terms in which a node was seen leading had one leader");
+                            ? "one leader in " + leaders.keySet().iterator().next()
+                            : "one leader per term in " + Amounts.count(leaders.size(), "term"));
         }
 
-        /** A term, and how often the cluster had been restored: it uses the same numbers again. */
+        /** A term, qualified by the number of restores, because a restored cluster reuses term numbers. */
         private record Term(long restores, long number) implements Comparable<Term> {
             @Override
             public int compareTo(Term other) {
@@ -152,11 +158,12 @@ public final class ReplicaConsistency implements Checker {
     }
 
     /**
-     * Nothing is applied before it is committed (Ongaro and Ousterhout, 2014, section 5.3).
+     * Checks that no entry is applied before it is committed (Ongaro and Ousterhout, 2014, section 5.3).
      *
-     * <p>etcd reads the commit index first and the applied index after it, so one answer may show an entry that came in between as applied and not
-     * committed. The next answer must show it as committed, unless the node restarted in between and knows less than before. So only three such
-     * answers in a row count: a node that restarted twice would not have applied as much again.
+     * <p>etcd reads the commit index before the applied index, so a single response can show an entry as applied but
+     * not committed. The next response must show it as committed, unless the node restarted in between. A violation
+     * therefore needs three consecutive responses: a node that restarted twice would not have applied as many entries
+     * again.
      */
     record Applied(Answers answers) {
         static final String NAME = "applied";
@@ -175,17 +182,17 @@ public final class ReplicaConsistency implements Checker {
                     if (comparable && ahead(first, second) && ahead(second, third)) {
                         findings.add(
                                 "applied-before-committed",
-                                node + " had applied index " + first.applied() + " and knew only index "
-                                        + second.commit() + " to be committed when it was asked again",
+                                "Applied before committed: " + node + " reported applied index " + first.applied()
+                                        + Amounts.at(first.occasion().answered()) + ", but later only commit index "
+                                        + second.commit()
+                                        + Amounts.at(second.occasion().answered()),
                                 List.of(),
                                 Answers.shown(first, second, third));
                     }
                 }
             }
             return findings.result(
-                    Map.of("responses", judged),
-                    answers.missingStandings(),
-                    "no node had applied what it did not know to be committed");
+                    Map.of("responses", judged), answers.missingStandings(), "no node applied an uncommitted entry");
         }
 
         private static boolean ahead(Standing first, Standing second) {

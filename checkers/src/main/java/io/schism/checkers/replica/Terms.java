@@ -1,5 +1,6 @@
 package io.schism.checkers.replica;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Findings;
 import io.schism.checkers.history.FaultPeriod;
@@ -14,11 +15,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node may never forget, not even when it is killed: its term, and whom it voted for in it (the persistent state of Ongaro and Ousterhout,
- * <i>In search of an understandable consensus algorithm</i>, 2014, figure 2). A node that forgets a vote can vote twice in one term.
+ * Checks that a node never forgets its term or its vote, even when it is killed. These are the persistent state in
+ * Ongaro and Ousterhout, <i>In search of an understandable consensus algorithm</i>, 2014, figure 2. A node that forgets
+ * its vote can vote twice in one term.
  *
- * <p>A term is in memory a moment before it is on disk, and counts when it has reached the disk. So an answer counts only when the next one
- * repeats it and no fault hit the node in between.
+ * <p>A term is in memory shortly before it is on disk, and is binding only once it is on disk. A status therefore
+ * counts only if the next one confirms it and no fault affected the node in between.
  */
 record Terms(Answers answers, Faults troubles) {
     static final String NAME = "terms";
@@ -31,7 +33,7 @@ record Terms(Answers answers, Faults troubles) {
         return findings.result(
                 Map.of("responses", judged),
                 null,
-                "no node's term went back and none changed its vote, in " + judged + " answers"
+                "no term decreased and no vote changed in " + Amounts.count(judged, "status response")
                         + answers.withoutTerms());
     }
 
@@ -47,17 +49,19 @@ record Terms(Answers answers, Faults troubles) {
             if (bound != null && now.term() < bound.term()) {
                 findings.add(
                         "term-went-back",
-                        now.node() + " was in term " + bound.term() + " and later in term " + now.term(),
+                        "Term decreased: " + now.node() + " reported term " + now.term()
+                                + Amounts.at(now.occasion().answered()) + ", but had already reported term "
+                                + bound.term() + Amounts.at(bound.occasion().answered()),
                         List.of(),
                         Answers.shown(bound, now));
-                bound = null; // one finding for each time it forgets
+                bound = null; // Report each decrease once.
             }
             Standing voted = votes.get(now.term());
             if (voted != null && now.vote() != null && !now.vote().equals(voted.vote())) {
                 findings.add(
                         "vote-changed",
-                        now.node() + " voted for " + voted.vote() + " in term " + now.term() + " and later for "
-                                + now.vote(),
+                        "Vote changed in term " + now.term() + ": " + now.node() + " reported a vote for " + now.vote()
+                                + Amounts.at(now.occasion().answered()) + ", but had already voted for " + voted.vote(),
                         List.of(),
                         Answers.shown(voted, now));
                 votes.put(now.term(), now);
@@ -77,24 +81,24 @@ record Terms(Answers answers, Faults troubles) {
         return one == null || other.term() > one.term() ? other : one;
     }
 
-    /** Which faults hit which node, and when, as far as they matter for what a node must remember. */
+    /** The fault periods, queried for their effect on a node's persistent state. */
     record Faults(List<FaultPeriod> periods) {
         /**
-         * After these a node may begin anew: it was replaced by an empty one, or its files were damaged, and it was replaced afterwards, or the
-         * whole cluster was put back to a snapshot.
+         * The faults after which a node may start from scratch: it was replaced by an empty node, possibly after file
+         * corruption, or the whole cluster was restored from a snapshot.
          */
         // Histories of earlier releases call corrupt-file "damage".
         private static final Set<String> REPLACING = Set.of("wipe", "membership", "corrupt-file", "damage", "restore");
 
         /**
-         * Whether a fault held the node at any time from the first answer to the second. A slow disk can keep a term in memory for seconds; killed
-         * then, a node may forget it without having promised anything.
+         * Returns whether a fault affected the node between two responses. A slow disk can keep a term in memory for
+         * seconds. If the node is killed then, it may forget that term without violating Raft.
          */
         boolean held(Standing first, Standing second) {
             return between(first, second).findAny().isPresent();
         }
 
-        /** Whether the node may have begun anew since this answer, before the second. */
+        /** Returns whether the node may have lost its persistent state legally between two responses. */
         boolean replacedBetween(Standing first, Standing second) {
             return between(first, second).anyMatch(fault -> REPLACING.contains(fault.family()));
         }

@@ -1,5 +1,6 @@
 package io.schism.checkers.saga;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -12,25 +13,35 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every order is whole or wholly undone once it is settled, and stays so (H. Garcia-Molina and K. Salem, <i>Sagas</i>, 1987, section 2).
+ * Checks that every settled order is either complete or fully compensated, and stays that way (H. Garcia-Molina and K.
+ * Salem, <i>Sagas</i>, 1987, section 2).
  *
- * <p>Operations: {@code place} with {@code {"order": n, …}}, {@code ok} with {@code "end"} {@code "whole"}, {@code "undone"} or {@code "gone"} (it
- * was begun and then not there); {@code settle}
- * with {@code {"from": n, "to": m}}, which ends the orders from {@code n} to {@code m - 1} or gives them up; {@code inspect}, {@code ok} with
- * {@code {"orders": [{"order": n, "steps": [bool, …]}, …]}}, all seen at one moment. Judged is each order in each {@code ok} inspection by what
- * had completed before the inspection began. Anomalies:
+ * <p>The operations are:
+ *
  * <ul>
- *   <li>{@code order-lost}: its placing found it gone;
- *   <li>{@code half-done}: settled, and neither all steps are there nor none;
- *   <li>{@code step-missing}: its placing ended whole, and a step is not there;
- *   <li>{@code not-undone}: its placing ended undone or failed, and a step is there;
- *   <li>{@code out-of-order}: a step is there and one before it is not.
+ *   <li>{@code place} with {@code {"order": n, …}}. An {@code ok} completion has an {@code "end"} of {@code "whole"}
+ *       (complete), {@code "undone"} (compensated) or {@code "gone"} (the order vanished after it was started).
+ *   <li>{@code settle} with {@code {"from": n, "to": m}}, which completes or aborts the orders {@code n} to {@code m -
+ *       1}.
+ *   <li>{@code inspect}, {@code ok} with a snapshot {@code {"orders": [{"order": n, "steps": [bool, …]}, …]}}.
  * </ul>
  *
- * <p>An {@code info} place or settle says nothing. One pass; ignores the budget.
+ * <p>Each order in an inspection is checked against the operations that completed before the inspection was invoked.
+ * The anomalies are:
+ *
+ * <ul>
+ *   <li>{@code order-lost}: the order vanished while it was being placed.
+ *   <li>{@code half-done}: a settled order has some but not all of its steps.
+ *   <li>{@code step-missing}: an order was acknowledged as complete but lacks a step.
+ *   <li>{@code not-undone}: an order was compensated or failed but still has a step.
+ *   <li>{@code out-of-order}: a step is present although an earlier step is not.
+ * </ul>
+ *
+ * <p>Indeterminate place and settle operations impose no constraint. Runs in one pass and ignores the budget.
  */
 public final class Saga implements Checker {
     private static final String NAME = "saga";
@@ -64,7 +75,7 @@ public final class Saga implements Checker {
                 case "settle" -> known.settled(i, operation, value);
                 case "inspect" -> inspect(history, i, value, known, judged, findings);
                 default -> {
-                    // other operations say nothing about orders
+                    // Other operations do not affect orders.
                 }
             }
         }
@@ -75,10 +86,10 @@ public final class Saga implements Checker {
         return findings.result(
                 details,
                 judged.isEmpty() ? "no order was inspected after it was settled" : null,
-                "all " + judged.size()
-                        + " orders that were inspected after they were settled are whole or wholly undone"
+                "no violation in " + Amounts.count(judged.size(), "settled order")
                         + (judged.size() < known.begun.size()
-                                ? "; " + (known.begun.size() - judged.size()) + " others were not inspected"
+                                ? "; " + Amounts.count(known.begun.size() - judged.size(), "other order")
+                                        + " not inspected"
                                 : ""));
     }
 
@@ -86,7 +97,8 @@ public final class Saga implements Checker {
         Operation placing = history.get(position);
         findings.add(
                 "order-lost",
-                "process " + placing.process() + " began order " + value.get("order") + ", which was gone after that",
+                "Lost order: process " + placing.process() + " started order " + value.get("order")
+                        + ", but it no longer existed" + Amounts.at(placing.time()),
                 List.of(history.get(history.pairOf(position)), placing),
                 Map.of());
     }
@@ -98,7 +110,7 @@ public final class Saga implements Checker {
             return;
         }
         if (!(value.get("orders") instanceof List<?> orders)) {
-            findings.unfit(inspection, "an inspection needs the list of orders");
+            findings.unfit(inspection, "an inspection must return a list in \"orders\"");
             return;
         }
         int begin = history.pairOf(position);
@@ -109,7 +121,7 @@ public final class Saga implements Checker {
                 Operation shown = inspection.withKeyAndValue(inspection.key(), Map.of("orders", List.of(one)));
                 judge(history.get(begin), shown, begin, order, steps, known, judged, findings);
             } else {
-                findings.unfit(inspection, "an order that is inspected needs its number and the list of its steps");
+                findings.unfit(inspection, "each inspected order needs an integer \"order\" and a list of \"steps\"");
             }
         }
     }
@@ -124,9 +136,10 @@ public final class Saga implements Checker {
             Set<Long> judged,
             Findings findings) {
         long done = steps.stream().filter(Boolean.TRUE::equals).count();
-        String found = "process " + inspection.process() + " found order " + order + " with steps " + steps;
+        String found = "process " + inspection.process() + " found order " + order + " with " + describe(steps)
+                + Amounts.at(inspection.time());
         if (done > 0 && steps.subList(0, (int) done).contains(false)) {
-            findings.add("out-of-order", found, List.of(invocation, inspection), Map.of());
+            findings.add("out-of-order", "Steps out of order: " + found, List.of(invocation, inspection), Map.of());
         }
         Integer settled = known.settled.get(order);
         if (settled != null && settled < begin) {
@@ -136,7 +149,7 @@ public final class Saga implements Checker {
             if (done != 0 && done != steps.size()) {
                 findings.add(
                         "half-done",
-                        found + " after it was settled",
+                        "Incomplete saga: " + found + ", after the order was settled",
                         List.of(known.at(settled), invocation, inspection),
                         Map.of());
             }
@@ -148,17 +161,30 @@ public final class Saga implements Checker {
         if (known.whole(end) && done < steps.size()) {
             findings.add(
                     "step-missing",
-                    found + " after it was placed as a whole",
+                    "Missing step: " + found + ", after the order was acknowledged as complete",
                     List.of(known.at(end), invocation, inspection),
                     Map.of());
         }
         if (!known.whole(end) && done > 0) {
             findings.add(
-                    "not-undone", found + known.undone(end), List.of(known.at(end), invocation, inspection), Map.of());
+                    "not-undone",
+                    "Missing compensation: " + found + known.undone(end),
+                    List.of(known.at(end), invocation, inspection),
+                    Map.of());
         }
     }
 
-    /** Where each order was first settled for sure, and where its placing ended for sure. */
+    /** Formats the steps of an order: {@code steps 1, 3 of 3 applied}. */
+    private static String describe(List<?> steps) {
+        List<String> applied = IntStream.range(0, steps.size())
+                .filter(i -> Boolean.TRUE.equals(steps.get(i)))
+                .mapToObj(i -> String.valueOf(i + 1))
+                .toList();
+        return (applied.isEmpty() ? "none" : (applied.size() == 1 ? "step " : "steps ") + String.join(", ", applied))
+                + " of " + steps.size() + (applied.isEmpty() ? " steps" : "") + " applied";
+    }
+
+    /** The history indexes at which each order was first definitely settled, and at which its placement ended. */
     private static final class Known {
         private final History history;
         private final Set<Long> begun = new HashSet<>();
@@ -198,14 +224,14 @@ public final class Saga implements Checker {
                     && "whole".equals(value.get("end"));
         }
 
-        /** In which way the placing of an order ended without one. */
+        /** Returns the clause that explains why an order should have no steps. */
         String undone(int position) {
             Operation end = at(position);
             return end.type() == Operation.Type.FAIL
-                    ? " after its placing had failed"
+                    ? ", after the order had failed"
                     : end.value() instanceof Map<?, ?> value && "gone".equals(value.get("end"))
-                            ? " after it had been gone"
-                            : " after it was undone";
+                            ? ", after the order had vanished"
+                            : ", after the order was compensated";
         }
 
         Operation at(int position) {

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Every change of the store that is known: a watch delivered it, or a write was acknowledged with its revision. Not thread-safe. */
+/** All changes that a watch delivered or that a write was acknowledged for with its revision. Not thread-safe. */
 public final class KnownChanges {
     private final List<Stream> streams;
     private final NavigableMap<Long, Map<String, Event>> byRevision = new TreeMap<>();
@@ -29,7 +29,7 @@ public final class KnownChanges {
         streams.forEach(stream -> stream.events().forEach(this::add));
     }
 
-    /** What the operations of this history tell, which are those of {@link Watch}. */
+    /** Collects the changes of a history in the format of {@link Watch}. */
     public static KnownChanges of(History history) {
         return of(history, Watch.streams(history, new Findings("watch")));
     }
@@ -45,12 +45,12 @@ public final class KnownChanges {
         return known;
     }
 
-    /** All keys that ever changed. */
+    /** Returns all keys that have a known change. */
     public Set<String> keys() {
         return byKey.keySet();
     }
 
-    /** By value: the last revision at which it was written. */
+    /** Returns, for each value, the last revision at which it was written. */
     public Map<Object, Long> written() {
         Map<Object, Long> written = new HashMap<>();
         for (NavigableMap<Long, Event> changes : byKey.values()) {
@@ -63,7 +63,7 @@ public final class KnownChanges {
         return written;
     }
 
-    /** Takes an acknowledged write: {@code {"key": k, "value": v, "revision": n}}; without a revision it vouches for nothing. */
+    /** Records an acknowledged write, {@code {"key": k, "value": v, "revision": n}}. Ignores one without a revision. */
     private void acknowledged(Operation write) {
         if (write.value() instanceof Map<?, ?> map
                 && map.get("key") != null
@@ -71,7 +71,7 @@ public final class KnownChanges {
             boolean delete = write.f().equals("delete");
             Object value = delete ? null : map.get("value");
             Event written = new Event(String.valueOf(map.get("key")), revision, delete, value, 0, null, null);
-            // The store acknowledged this one, so a watch that shows something else is wrong.
+            // The acknowledgement takes precedence: a watch that disagrees with it is wrong.
             at(revision).put(written.key(), written);
             of(written.key()).put(revision, written);
         }
@@ -90,19 +90,19 @@ public final class KnownChanges {
         return byKey.computeIfAbsent(key, ignored -> new TreeMap<>());
     }
 
-    /** The change of this key at this revision, as it was first seen. */
+    /** Returns the change of a key at a revision, or null. If watches disagree, the first one seen wins. */
     @Nullable Event at(String key, long revision) {
         return byRevision.getOrDefault(revision, Map.of()).get(key);
     }
 
-    /** All changes in these revisions, both included, in order. */
+    /** Returns all changes in an inclusive range of revisions, in order. */
     Collection<Map<String, Event>> between(long first, long last) {
         return first > last
                 ? List.of()
                 : byRevision.subMap(first, true, last, true).values();
     }
 
-    /** What a key held just before a revision. */
+    /** Returns the state of a key just before a revision. */
     public Before before(String key, long revision) {
         NavigableMap<Long, Event> changes = byKey.getOrDefault(key, new TreeMap<>());
         Map.Entry<Long, Event> last = changes.lowerEntry(revision);
@@ -115,8 +115,8 @@ public final class KnownChanges {
     }
 
     /**
-     * What a key held just before a revision, for a client that took it for what was written at {@code shown}. One known change since then proves that client
-     * wrong, even where others may be unseen.
+     * Returns the state of a key just before a revision, to check a client that saw the value written at revision
+     * {@code shown}. Any known later change proves that value stale, even if watches do not cover all revisions.
      */
     public Before before(String key, long revision, long shown) {
         Before before = before(key, revision);
@@ -131,18 +131,18 @@ public final class KnownChanges {
     }
 
     /**
-     * What a key held.
+     * The state of a key before a revision.
      *
-     * @param known whether that is known
-     * @param value the value; null when there was none
-     * @param revision when that was written, or 0
+     * @param known whether the state is known
+     * @param value the value, or null if the key did not exist
+     * @param revision the mod_revision of the value, or 0
      */
     public record Before(boolean known, @Nullable Object value, long revision) {
         static final Before UNKNOWN = new Before(false, null, 0);
         static final Before ABSENT = new Before(true, null, 0);
     }
 
-    /** Whether watches that wanted the key tell of all revisions from one to the other. */
+    /** Returns whether watches of the key cover every revision in an inclusive range. */
     private boolean covered(String key, long from, long to) {
         return coverage.computeIfAbsent(key, this::spans).stream().anyMatch(span -> span.from <= from && to <= span.to);
     }
@@ -166,7 +166,7 @@ public final class KnownChanges {
 
     private record Span(long from, long to) {}
 
-    /** Whether two views of one change differ. */
+    /** Returns whether two reports of the same change differ. */
     static boolean differ(Event one, Event other) {
         return one.delete() != other.delete() || !Objects.equals(one.value(), other.value());
     }

@@ -10,82 +10,78 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The guarantees of a watch, in the order in which they are judged. Each looks at one watch, with all that is known of the store at hand. */
+/** The watch guarantees, in the order in which they are checked. Each checks one watch against all known changes. */
 final class Rules {
     static final List<Rule> ALL = List.of(
-            new Rule("filter", Rules::filter),
-            new Rule("ordered", Rules::ordered),
-            new Rule("unique", Rules::unique),
-            new Rule("atomic", Rules::atomic),
-            new Rule("bookmarkable", Rules::bookmarkable),
-            new Rule("resumable", Rules::resumable),
-            new Rule("is-create", Rules::isCreate),
-            new Rule("reliable", Rules::reliable),
-            new Rule("prev-kv", Rules::prevKv));
+            new Rule("filter", "Unrequested event", Rules::filter),
+            new Rule("ordered", "Events out of order", Rules::ordered),
+            new Rule("unique", "Duplicate event", Rules::unique),
+            new Rule("atomic", "Split revision", Rules::atomic),
+            new Rule("bookmarkable", "Wrong progress notification", Rules::bookmarkable),
+            new Rule("resumable", "Wrong start revision", Rules::resumable),
+            new Rule("is-create", "Wrong IsCreate", Rules::isCreate),
+            new Rule("reliable", "Unreliable watch", Rules::reliable),
+            new Rule("prev-kv", "Wrong prev_kv", Rules::prevKv));
 
     private Rules() {}
 
-    /** A guarantee; its name is the title of the anomaly. */
-    record Rule(String name, Guarantee guarantee) {}
+    /** A guarantee. {@code name} is the title of its evidence, and {@code anomaly} starts its messages. */
+    record Rule(String name, String anomaly, Guarantee guarantee) {}
 
-    /** Looks for what breaks it in one watch. */
+    /** Checks one guarantee for one watch. */
     @FunctionalInterface
     interface Guarantee {
         void judge(Stream stream, KnownChanges known, Complaints complaints);
     }
 
-    /** Where a rule says what broke it. */
+    /** Receives the violations of a rule. */
     interface Complaints {
         /**
-         * Takes a violation.
+         * Reports a violation.
          *
-         * @param sentence what the watch did, as half a sentence whose subject is the watch
-         * @param revisions the revisions at which it shows
+         * @param sentence what the watch did, as a predicate such as {@code delivered … twice}
+         * @param revisions the revisions to show as evidence
          */
         void broken(String sentence, List<Long> revisions);
     }
 
     private record Change(long revision, String key) {}
 
-    /** A watch delivers changes of the keys it asked for and of no others. */
+    /** Checks that a watch delivers events only for the keys that it watches. */
     private static void filter(Stream stream, KnownChanges known, Complaints complaints) {
         for (Event event : stream.events()) {
             if (!stream.wants(event.key())) {
                 complaints.broken(
-                        "asked for "
-                                + (stream.prefix()
-                                        ? "keys that begin with '" + stream.key() + "'"
-                                        : "key " + stream.key())
-                                + " and was told of the " + event.sentence(),
+                        "requested " + (stream.prefix() ? "prefix '" + stream.key() + "'" : "key " + stream.key())
+                                + " but delivered " + event.sentence(),
                         List.of(event.revision()));
             }
         }
     }
 
-    /** Events come in the order of their revisions; what precedes an event that was delivered does not come after it. */
+    /** Checks that events are delivered in revision order. */
     private static void ordered(Stream stream, KnownChanges known, Complaints complaints) {
         long last = 0;
         for (Event event : stream.events()) {
             if (event.revision() < last) {
                 complaints.broken(
-                        "was told of the " + event.sentence() + " after it had been told of revision " + last,
-                        List.of(last, event.revision()));
+                        "delivered " + event.sentence() + " after revision " + last, List.of(last, event.revision()));
             }
             last = event.revision();
         }
     }
 
-    /** No event comes twice on one watch. */
+    /** Checks that a watch delivers no event twice. */
     private static void unique(Stream stream, KnownChanges known, Complaints complaints) {
         Set<Change> seen = new HashSet<>();
         for (Event event : stream.events()) {
             if (!seen.add(new Change(event.revision(), event.key()))) {
-                complaints.broken("was told twice of the " + event.sentence(), List.of(event.revision()));
+                complaints.broken("delivered " + event.sentence() + " twice", List.of(event.revision()));
             }
         }
     }
 
-    /** A batch holds whole revisions: the changes of one revision to several keys are not split over two batches. */
+    /** Checks that the events of one revision are never split across responses. */
     private static void atomic(Stream stream, KnownChanges known, Complaints complaints) {
         long last = 0;
         for (Response response : stream.responses()) {
@@ -94,13 +90,13 @@ final class Rules {
                 continue;
             }
             if (events.get(0).revision() == last) {
-                complaints.broken("was told of revision " + last + " in two parts", List.of(last));
+                complaints.broken("delivered revision " + last + " in two responses", List.of(last));
             }
             last = events.get(events.size() - 1).revision();
         }
     }
 
-    /** A progress notification promises that everything up to its revision was delivered, so nothing up to it comes later. */
+    /** Checks that a progress notification follows all events up to its revision, and never goes backwards. */
     private static void bookmarkable(Stream stream, KnownChanges known, Complaints complaints) {
         long progress = 0;
         long last = 0;
@@ -108,8 +104,7 @@ final class Rules {
             for (Event event : response.events()) {
                 if (event.revision() <= progress) {
                     complaints.broken(
-                            "was told of the " + event.sentence() + " after it had been told that all up to " + progress
-                                    + " was delivered",
+                            "delivered " + event.sentence() + " after a progress notification for revision " + progress,
                             List.of(progress, event.revision()));
                 }
                 last = event.revision();
@@ -119,15 +114,15 @@ final class Rules {
             }
             if (response.revision() < Math.max(progress, last)) {
                 complaints.broken(
-                        "was told that all up to " + response.revision() + " was delivered when it was at "
-                                + Math.max(progress, last) + " already",
+                        "delivered a progress notification for revision " + response.revision() + " after revision "
+                                + Math.max(progress, last),
                         List.of(Math.max(progress, last), response.revision()));
             }
             progress = response.revision();
         }
     }
 
-    /** A watch that asks from a revision on begins with the first change at or after it. */
+    /** Checks that a watch begins with the first change at or after its start revision. */
     private static void resumable(Stream stream, KnownChanges known, Complaints complaints) {
         List<Event> events = stream.events();
         if (stream.from() == 0 || events.isEmpty()) {
@@ -136,7 +131,7 @@ final class Rules {
         Event first = events.get(0);
         if (first.revision() < stream.from()) {
             complaints.broken(
-                    "asked from revision " + stream.from() + " on and was first told of the " + first.sentence(),
+                    "requested start_revision=" + stream.from() + " but began with " + first.sentence(),
                     List.of(first.revision()));
             return;
         }
@@ -144,8 +139,8 @@ final class Rules {
             for (Event change : changes.values()) {
                 if (stream.wants(change.key())) {
                     complaints.broken(
-                            "asked from revision " + stream.from() + " on and was first told of revision "
-                                    + first.revision() + ", not of the " + change.sentence(),
+                            "requested start_revision=" + stream.from() + " but began at revision " + first.revision()
+                                    + ", skipping " + change.sentence(),
                             List.of(change.revision(), first.revision()));
                     return;
                 }
@@ -153,7 +148,7 @@ final class Rules {
         }
     }
 
-    /** An event says that it created the key exactly when the key was not there before. */
+    /** Checks that IsCreate is true exactly if the key did not exist before the event. */
     private static void isCreate(Stream stream, KnownChanges known, Complaints complaints) {
         for (Event event : stream.events()) {
             Boolean create = event.create();
@@ -163,8 +158,7 @@ final class Rules {
             String wrong = wrong(event, create, known.before(event.key(), event.revision()));
             if (wrong != null) {
                 complaints.broken(
-                        "was told that the " + event.sentence()
-                                + (create ? " created the key, " : " did not create the key, ") + wrong,
+                        "delivered " + event.sentence() + " with IsCreate=" + create + ", but " + wrong,
                         List.of(event.revision()));
             }
         }
@@ -172,21 +166,21 @@ final class Rules {
 
     private static @Nullable String wrong(Event event, boolean create, KnownChanges.Before before) {
         if (event.delete()) {
-            return create ? "but it deleted it" : null;
+            return create ? "a delete cannot create a key" : null;
         }
         if (event.version() > 0 && create != (event.version() == 1)) {
-            return "and that this is version " + event.version() + " of it";
+            return "the event has version=" + event.version();
         }
         if (!before.known()) {
             return null;
         }
         if (create && before.value() != null) {
-            return "which held " + Literal.of(before.value()) + " before";
+            return "the key already had the value " + Literal.of(before.value());
         }
-        return !create && before.value() == null ? "which was not there before" : null;
+        return !create && before.value() == null ? "the key did not exist before" : null;
     }
 
-    /** No change is left out between two that are delivered, and all watches are told the same of one change. */
+    /** Checks that a watch skips no event, and that it agrees with other watches and with acknowledged writes. */
     private static void reliable(Stream stream, KnownChanges known, Complaints complaints) {
         Set<Change> delivered = new HashSet<>();
         for (Event event : stream.events()) {
@@ -194,7 +188,7 @@ final class Rules {
             Event elsewhere = known.at(event.key(), event.revision());
             if (elsewhere != null && KnownChanges.differ(event, elsewhere)) {
                 complaints.broken(
-                        "was told of the " + event.sentence() + ", which elsewhere is the " + elsewhere.sentence(),
+                        "delivered " + event.sentence() + ", but another response has " + elsewhere.sentence(),
                         List.of(event.revision()));
             }
         }
@@ -206,7 +200,7 @@ final class Rules {
             for (Event change : changes.values()) {
                 if (stream.wants(change.key()) && !delivered.contains(new Change(change.revision(), change.key()))) {
                     complaints.broken(
-                            "was told of revisions " + stream.first() + " to " + stream.last() + " but not of the "
+                            "covered revisions " + stream.first() + " to " + stream.last() + " but omitted "
                                     + change.sentence(),
                             List.of(change.revision()));
                 }
@@ -214,7 +208,7 @@ final class Rules {
         }
     }
 
-    /** A skipped version proves a change that no other operation shows. */
+    /** Checks that versions are consecutive. A skipped version reveals a change that no other operation shows. */
     private static void versions(Stream stream, KnownChanges known, Complaints complaints) {
         Map<String, Event> latest = new HashMap<>();
         for (Event event : stream.events()) {
@@ -226,14 +220,16 @@ final class Rules {
                     .noneMatch(changes -> changes.containsKey(event.key()));
             if (told && before.revision() < event.revision() && event.version() != before.version() + 1) {
                 complaints.broken(
-                        "was told of the " + event.sentence() + ", version " + event.version() + ", right after the "
-                                + before.sentence() + (before.delete() ? "" : ", version " + before.version()),
+                        "delivered " + event.sentence() + " (version=" + event.version() + ") directly after "
+                                + before.sentence() + (before.delete() ? "" : " (version=" + before.version() + ")"),
                         List.of(before.revision(), event.revision()));
             }
         }
     }
 
-    /** The value before the change, where it was asked for and is told, is the one that the key held. Compaction may take it away. */
+    /**
+     * Checks that a requested prev_kv is the key's previous value. It may be absent, because compaction can remove it.
+     */
     private static void prevKv(Stream stream, KnownChanges known, Complaints complaints) {
         if (!stream.previous()) {
             return;
@@ -243,9 +239,8 @@ final class Rules {
             KnownChanges.Before before = known.before(event.key(), event.revision());
             if (previous != null && before.known() && !previous.equals(before.value())) {
                 complaints.broken(
-                        "was told that " + Literal.of(previous) + " was the value before the " + event.sentence()
-                                + ", but "
-                                + (before.value() == null ? "there was none" : "it was " + Literal.of(before.value())),
+                        "delivered " + event.sentence() + " with prev_kv " + Literal.of(previous) + "; expected "
+                                + (before.value() == null ? "no prev_kv" : "prev_kv " + Literal.of(before.value())),
                         List.of(event.revision()));
             }
         }

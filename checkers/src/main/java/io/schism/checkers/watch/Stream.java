@@ -9,14 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch from its request to its end: what was asked for, and all that came.
+ * One watch: its request and all its responses.
  *
- * @param invocation the operation's invocation
- * @param key the key, or the prefix of the keys, that was asked for
+ * @param invocation the invocation of the watch operation
+ * @param key the watched key or prefix
  * @param prefix whether {@code key} is a prefix
- * @param from the first revision asked for; 0 for <em>from now on</em>
- * @param previous whether values before the change were asked for
- * @param responses what came, in order
+ * @param from the start revision, or 0 for the current revision
+ * @param previous whether prev_kv was requested
+ * @param responses the responses, in delivery order
  */
 record Stream(
         Operation invocation,
@@ -26,7 +26,7 @@ record Stream(
         long from,
         boolean previous,
         List<Response> responses) {
-    /** The watch that completes at this position, or null when its value is not of the shape. */
+    /** Parses the watch that completes at a history index. Returns null if its value is malformed. */
     static @Nullable Stream of(History history, int position) {
         Operation completion = history.get(position);
         if (!(completion.value() instanceof Map<?, ?> map)) {
@@ -65,7 +65,7 @@ record Stream(
                 .toList();
     }
 
-    /** The first revision of which it must have told every change, or 0 when it told nothing that says so. */
+    /** Returns the first revision that this watch must cover completely, or 0 if that is unknown. */
     long first() {
         if (from > 0) {
             return from;
@@ -81,7 +81,7 @@ record Stream(
         return 0;
     }
 
-    /** The last revision up to which it must have told every change, or 0. */
+    /** Returns the last revision that this watch must cover completely, or 0 if there is none. */
     long last() {
         long last = 0;
         for (Response response : responses) {
@@ -96,18 +96,18 @@ record Stream(
     }
 
     /**
-     * One message of a watch: a batch of events, or a progress notification.
+     * A watch response: a batch of events or a progress notification.
      *
-     * @param revision the revision in its header; 0 when it was not recorded
-     * @param progress whether it is a progress notification
-     * @param events the events, in the order they came
+     * @param revision the header revision, or 0 if it was not recorded
+     * @param progress whether this is a progress notification
+     * @param events the events, in delivery order
      */
     record Response(long revision, boolean progress, List<Event> events) {
         Response {
             events = List.copyOf(events);
         }
 
-        /** The response in a map of the history, or null when the map, or an event in it, is none. */
+        /** Parses a response from a history. Returns null if it or one of its events is malformed. */
         static @Nullable Response of(@Nullable Object given) {
             if (!(given instanceof Map<?, ?> map)) {
                 return null;
@@ -129,15 +129,15 @@ record Stream(
     }
 
     /**
-     * One change as a watch delivered it.
+     * A watch event.
      *
      * @param key the key that changed
-     * @param revision the store's revision of the change
-     * @param delete whether the key was deleted; put otherwise
-     * @param value the new value, null for a delete
-     * @param version how many times the key was written since it was created, from 1; 0 when it was not recorded, and for a delete
-     * @param create whether the event says that it created the key, or null when it was not recorded
-     * @param previous the value before, or null when the event does not say
+     * @param revision the mod_revision of the change
+     * @param delete true for a DELETE, false for a PUT
+     * @param value the new value, or null for a delete
+     * @param version the version of the key, starting at 1; 0 for a delete or if it was not recorded
+     * @param create whether the event claims to have created the key (IsCreate), or null if that was not recorded
+     * @param previous the value of prev_kv, or null if the event has none
      */
     record Event(
             String key,
@@ -147,7 +147,7 @@ record Stream(
             long version,
             @Nullable Boolean create,
             @Nullable Object previous) {
-        /** The event in a map of the history, or null when the map is none. */
+        /** Parses an event from a history. Returns null if it is malformed. */
         static @Nullable Event of(Object given) {
             if (!(given instanceof Map<?, ?> map)
                     || map.get("key") == null
@@ -160,15 +160,14 @@ record Stream(
                     String.valueOf(map.get("key")),
                     revision,
                     delete,
-                    delete ? null : map.get("value"), // some record an empty one
+                    delete ? null : map.get("value"), // Some clients record an empty value for a delete.
                     map.get("version") instanceof Long version ? version : 0,
                     map.get("create") instanceof Boolean create ? create : null,
                     map.get("previous"));
         }
 
         String sentence() {
-            return (delete ? "delete of " + key : "put of " + Literal.of(value) + " to " + key) + " at revision "
-                    + revision;
+            return (delete ? "DELETE " + key : "PUT " + key + "=" + Literal.of(value)) + " at revision " + revision;
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.schism.checkers.watch;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -16,28 +17,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The guarantees that etcd states for watches (API guarantees, section Watch APIs), and the three that its own robustness tests add: filter,
- * ordered, unique, atomic, bookmarkable, resumable, is-create, reliable, prev-kv. See {@link Rules}; a violation has the rule's name as
- * its anomaly.
+ * Checks the watch guarantees in etcd's documentation (API guarantees, section Watch APIs) and three more from its
+ * robustness tests: filter, ordered, unique, atomic, bookmarkable, resumable, is-create, reliable and prev-kv. The
+ * anomaly of a violation is the name of the guarantee; see {@link Rules}.
  *
  * <p>Operations:
  * <ul>
- *   <li>{@code watch}, one for each watch that was opened; a watch that is resumed is a new one. Its completion holds what was asked for and all that
- *       came, <pre>{"key": k, "prefix": bool, "from": revision, "previous": bool, "responses": [
+ *   <li>{@code watch}, one for each opened watch; a resumed watch counts as a new one. The completion holds the
+ *       request and all responses: <pre>{"key": k, "prefix": bool, "from": revision, "previous": bool, "responses": [
  *   {"revision": n, "progress": true},
  *   {"revision": n, "events": [{"type": "put"|"delete", "key": k, "value": v, "revision": n,
  *                               "version": n, "create": bool, "previous": v}]}]}</pre>
- *       where {@code from} 0 or missing means <em>from now on</em>, {@code previous} whether values before the change were asked for;
- *       {@code version}, {@code create} and {@code previous} of an event may be missing. What came is a fact whatever the outcome, so {@code info}
- *       and {@code fail} completions count as {@code ok} ones do.
- *   <li>{@code put} and {@code delete}, {@code ok} with {@code {"key": k, "value": v, "revision": n}} (no value for a delete; no revision when
- *       nothing was deleted): changes that watches must tell of. {@code info} ones may have happened or not, and count only if a watch tells of
- *       them.
+ *       If {@code from} is 0 or missing, the watch starts at the current revision. {@code previous} says whether
+ *       prev_kv was requested. In an event, {@code version}, {@code create} and {@code previous} are optional.
+ *       Delivered events count whatever the outcome, so {@code info} and {@code fail} completions are checked too.
+ *   <li>{@code put} and {@code delete}, {@code ok} with {@code {"key": k, "value": v, "revision": n}}, are changes that
+ *       watches must deliver. A delete has no value, and no revision if it deleted nothing. An {@code info} write
+ *       counts only if a watch delivers it.
  * </ul>
  *
- * <p>A change is known when a watch or an acknowledged write vouches for it. What a key held before an event is known only where watches tell of
- * every revision in between; otherwise is-create and prev-kv stay silent. Revision 1 is taken for the empty store, as in etcd. Time is watches ×
- * changes; ignores the budget.
+ * <p>A change is known if a watch delivered it or a write was acknowledged for it. The state of a key before an event
+ * is known only if watches cover every revision since its last change; otherwise is-create and prev-kv are skipped.
+ * Revision 1 is the empty store, as in etcd. Takes O(watches × changes) time and ignores the budget.
  */
 public final class Watch implements Checker {
     private static final String NAME = "watch";
@@ -60,8 +61,8 @@ public final class Watch implements Checker {
                                 known,
                                 (sentence, revisions) -> findings.add(
                                         rule.name(),
-                                        "the watch of process "
-                                                + stream.invocation().process() + " " + sentence,
+                                        rule.anomaly() + ": a watch "
+                                                + stream.completion().origin() + " " + sentence,
                                         List.of(stream.invocation(), shown(stream, revisions)),
                                         Map.of("revisions", revisions)));
             }
@@ -73,8 +74,9 @@ public final class Watch implements Checker {
         details.put("events", events);
         return findings.result(
                 details,
-                events == 0 ? "no watch received an event" : null,
-                streams.size() + " watches kept all guarantees over " + events + " events");
+                events == 0 ? "no watch delivered an event" : null,
+                "no violation in " + Amounts.count(events, "event") + " from " + Amounts.count(streams.size())
+                        + (streams.size() == 1 ? " watch" : " watches"));
     }
 
     static List<Stream> streams(History history, Findings findings) {
@@ -97,7 +99,7 @@ public final class Watch implements Checker {
         return streams;
     }
 
-    /** The completion with those responses alone that hold a revision in question, or are the nearest before and after it. */
+    /** Returns the completion, reduced to the responses that contain one of the revisions and their neighbors. */
     private static Operation shown(Stream stream, List<Long> revisions) {
         Set<Integer> kept = new LinkedHashSet<>();
         for (long revision : revisions) {

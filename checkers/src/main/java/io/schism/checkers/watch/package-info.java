@@ -1,4 +1,4 @@
-/** Watches: {@link io.schism.checkers.watch.Watch} asks for the guarantees that etcd states for its watch API. */
+/** Checks the guarantees of etcd's watch API; see {@link io.schism.checkers.watch.Watch}. */
 @NullMarked
 package io.schism.checkers.watch;
 

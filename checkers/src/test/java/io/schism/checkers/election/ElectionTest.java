@@ -40,7 +40,7 @@ class ElectionTest {
         CheckResult result = check(
                 "0 invoke look ~ 0 ok look {\"term\":7,\"leader\":\"a\"} ~ 1 invoke look ~ 1 ok look {\"term\":7,\"leader\":\"b\"}");
 
-        assertThat(result.reason()).isEqualTo("term 7 has two leaders, a and b");
+        assertThat(result.reason()).isEqualTo("Two leaders in term 7: a and b");
         assertThat(result.evidence().get(0).operations()).hasSize(4);
     }
 }

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Object {@code o/a} has value x at revision 2 and y at 4, object {@code o/b} exists from 3 to 5, and a watch has told all of it. */
+/**
+ * In these histories {@code o/a} is x at revision 2 and y at revision 4, and {@code o/b} exists from revision 3 to 5.
+ * One watch delivers all of these events.
+ */
 class ApiObjectsTest {
     private static final String WRITES = """
             0 invoke create {"key":"o/a","value":"x"} @1
@@ -50,10 +53,10 @@ class ApiObjectsTest {
     @CsvSource(delimiter = '|', textBlock = """
             {"o/a":"y"}           | 5 | valid
             {"o/a":"y","o/b":"z"} | 4 | valid
-            {"o/a":"x"}           | 5 | stale list: process 1 listed o/a = x as of revision 5, but there was o/a = y, written at 4
-            {"o/a":"y","o/b":"z"} | 5 | stale list: process 1 listed o/b = z as of revision 5, but there was no o/b
-            {}                    | 5 | incomplete list: process 1 listed no o/a as of revision 5, but there was o/a = y, written at 4
-            {"o/a":"x"}           | 2 | stale list: process 1 listed the objects as of revision 2, although revision 4 had been told before
+            {"o/a":"x"}           | 5 | Stale list: list by process 1 returned o/a=x for revision 5 at 0.202 s; expected o/a=y (mod_revision=4)
+            {"o/a":"y","o/b":"z"} | 5 | Stale list: list by process 1 returned o/b=z for revision 5 at 0.202 s; expected no o/b
+            {}                    | 5 | Incomplete list: list by process 1 returned no o/a for revision 5 at 0.202 s; expected o/a=y (mod_revision=4)
+            {"o/a":"x"}           | 2 | Stale list: list by process 1 returned revision 2 at 0.202 s, but revision 4 had been returned before
             """)
     void judgesLists(String objects, int at, String expected) {
         CheckResult result = check(WRITES + TOLD + "1 invoke list {} @201\n1 ok list {\"at\":" + at + ",\"objects\":"
@@ -62,15 +65,15 @@ class ApiObjectsTest {
                 .contains(expected);
     }
 
-    /** As after a restored snapshot whose revisions jump ahead: no watch tells of all revisions in between. */
+    /** Revisions jump ahead, as after a snapshot restore, so no watch covers the revisions in between. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            list   | "at":9,"objects":{"o/a":"x"}                    | stale list: process 1 listed o/a = x as of revision 9, but there was o/a = y, written at 4
+            list   | "at":9,"objects":{"o/a":"x"}                    | Stale list: list by process 1 returned o/a=x for revision 9 at 0.202 s; expected o/a=y (mod_revision=4)
             list   | "at":9,"objects":{"o/a":"y"}                    | valid
-            list   | "at":9,"objects":{"o/a":"y","o/b":"z"}          | stale list: process 1 listed o/b = z as of revision 9, but there was no o/b
+            list   | "at":9,"objects":{"o/a":"y","o/b":"z"}          | Stale list: list by process 1 returned o/b=z for revision 9 at 0.202 s; expected no o/b
             list   | "at":9,"objects":{"o/a":"unseen"}               | valid
             list   | "at":9,"objects":{}                             | valid
-            update | "key":"o/a","value":"v","revision":9,"expected":2 | lost update: process 1 was allowed to update o/a as it was at revision 2, but y had been written at revision 4
+            update | "key":"o/a","value":"v","revision":9,"expected":2 | Lost update: update o/a by process 1 required mod_revision=2 and returned revision 9 at 0.202 s, but the store held o/a=y (mod_revision=4)
             update | "key":"o/a","value":"v","revision":9,"expected":4 | valid
             update | "key":"o/a","value":"v","revision":9,"expected":7 | valid
             create | "key":"o/a","value":"v","revision":9            | valid
@@ -89,14 +92,15 @@ class ApiObjectsTest {
         assertThat(check(WRITES.replace("0 invoke update", late.split("\n")[0] + "\n0 invoke update")
                                 + late.split("\n")[1] + "\n" + TOLD)
                         .reason())
-                .contains("mixed list: process 1 listed o/a = y as of revision 3, but there was o/a = x, written at 2");
+                .contains(
+                        "Mixed list: list by process 1 returned o/a=y for revision 3 at 0.007 s; expected o/a=x (mod_revision=2)");
     }
 
     @Test
     void findsAStaleCache() {
         String cached = watch(1, 2, 201, events(5, X, Z, Y, GONE), ",\"at\":5,\"objects\":{\"o/a\":\"x\"}");
         assertThat(check(WRITES + TOLD + cached).reason())
-                .contains("stale cache: process 1, from its cache, listed o/a = x as of revision 5");
+                .contains("Stale cache: cached list by process 1 returned o/a=x for revision 5");
     }
 
     @Test
@@ -105,17 +109,16 @@ class ApiObjectsTest {
         String later = watch(1, 6, 202, events(5, Y), "");
         String list = "2 invoke list {} @203\n2 ok list {\"at\":5,\"objects\":{\"o/a\":\"y\"}} @204";
         assertThat(check(WRITES + TOLD + missing + list).reason())
-                .contains("missed event: the watch of process 1 was told of revisions 2 to 5 but not of the put of y");
+                .contains("Missed event: a watch by process 1 covered revisions 2 to 5 but omitted PUT o/a=y");
         assertThat(check(WRITES + TOLD + missing + later + list).reason())
-                .contains(
-                        "early bookmark: the watch of process 1 was told of revisions 2 to 5 but not of the put of y");
+                .contains("Early bookmark: a watch by process 1 covered revisions 2 to 5 but omitted PUT o/a=y");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            create | {"key":"o/a","value":"v"} | ,"revision":6              | double create
-            update | {"key":"o/a","value":"v"} | ,"revision":6,"expected":2 | lost update
-            delete | {"key":"o/b"}             | ,"revision":6,"expected":3 | lost update
+            create | {"key":"o/a","value":"v"} | ,"revision":6              | Double create
+            update | {"key":"o/a","value":"v"} | ,"revision":6,"expected":2 | Lost update
+            delete | {"key":"o/b"}             | ,"revision":6,"expected":3 | Lost update
             update | {"key":"o/a","value":"v"} | ,"revision":6,"expected":4 | valid
             """)
     void judgesGuardedWrites(String f, String wanted, String answer, String expected) {
@@ -134,7 +137,7 @@ class ApiObjectsTest {
                 "1 invoke update {\"key\":\"o/a\",\"value\":\"y\"} @1\n1 fail update {\"key\":\"o/a\",\"value\":\"y\"} @2\n";
         assertThat(check(list + refused + WRITES.lines().limit(4).reduce("", (all, line) -> all + line + "\n") + TOLD)
                         .reason())
-                .contains("refused yet done: update of o/a failed");
+                .contains("Failed write applied: update o/a=y by process 1 failed");
     }
 
     @Test
@@ -143,7 +146,7 @@ class ApiObjectsTest {
         String list = "2 invoke list {} @300\n2 ok list {\"at\":5,\"objects\":{\"o/a\":\"y\"}} @301\n";
         assertThat(check(WRITES + TOLD + list).verdict()).isEqualTo(Verdict.VALID);
         assertThat(check(WRITES + early + list).reason())
-                .contains("vanished early: o/b was gone at revision 5, at least 13 ms before its lease could end");
+                .contains("Lease expired early: o/b was deleted at revision 5, when its lease had at least 13.0 ms");
         assertThat(check(WRITES + early + list + "nemesis info clock @302").verdict())
                 .isEqualTo(Verdict.VALID);
     }

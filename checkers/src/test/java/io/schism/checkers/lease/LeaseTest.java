@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Times in milliseconds; leases live for 100 ms, and keys may outlive them by 10 ms. */
+/** Times are in milliseconds. Leases have a TTL of 100 ms, and the slack is 10 ms. */
 class LeaseTest {
     private static final String GRANT = "0 invoke grant {\"ttl\":100} @0 ~ 0 ok grant {\"ttl\":100} @5 ~ ";
 
@@ -71,12 +71,14 @@ class LeaseTest {
     @Test
     void saysByHowMuchTheKeyDiedEarlyOrOutlivedItsLease() {
         assertThat(check(GRANT + "1 invoke read @10 ~ 1 ok read false @20").reason())
-                .isEqualTo("process 1 did not find the key, whose lease had at least 80 ms to live");
+                .isEqualTo("Lease expired early: read by process 1 did not find the key at 0.020 s,"
+                        + " with at least 80 ms of the TTL left");
         assertThat(check(GRANT + "1 invoke read @125 ~ 1 ok read true @126").reason())
-                .isEqualTo("process 1 found the key, whose lease had run out at least 20 ms before it looked");
+                .isEqualTo("Lease expired late: read by process 1 still found the key at 0.126 s,"
+                        + " at least 20 ms after the lease had ended");
     }
 
-    /** A group of three leases, renewed in term 2 at position 7. */
+    /** A group of three leases with a keep-alive in term 2 at revision 7. */
     private static final String GROUP =
             "0 invoke grant {\"ttl\":100,\"leases\":3} @0 ~ 0 ok grant {\"ttl\":100,\"leases\":3} @5 ~"
                     + " 0 invoke keep-alive 3 @50 ~ 0 ok keep-alive {\"at\":7,\"term\":2%s} @60 ~";
@@ -96,7 +98,10 @@ class LeaseTest {
                 .isEqualTo(expected);
     }
 
-    /** A cut-off leader renews from memory, in every version of etcd. The leader that made the revocation must not. */
+    /**
+     * In every etcd version a stale leader acknowledges keep-alives from memory. The leader that revoked the lease must
+     * not.
+     */
     @ParameterizedTest
     @CsvSource({"1, VALID, 1", "2, INVALID, 0", "3, VALID, 0", "0, VALID, 0"})
     void onlyTheLeaderThatKnowsOfARevocationMustNotRenew(long term, Verdict expected, long byOldLeaders) {
@@ -108,8 +113,8 @@ class LeaseTest {
         assertThat(result.details()).containsEntry("renewedByStaleLeaders", byOldLeaders);
         if (expected == Verdict.INVALID) {
             assertThat(result.reason())
-                    .isEqualTo("process 1 renewed 3 of the 3 keys, whose leases had been revoked 1 ms"
-                            + " before; the leader was still the same");
+                    .isEqualTo("Keep-alive after revocation: keep-alive by process 1 succeeded for 3 of the 3 keys at"
+                            + " 0.064 s, but was sent 1 ms after the same leader had acknowledged the revoke");
         }
     }
 

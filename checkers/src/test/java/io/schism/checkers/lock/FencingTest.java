@@ -40,6 +40,7 @@ class FencingTest {
         assertThat(check(
                                 "0 invoke write {\"token\":2} ~ 0 ok write {\"token\":2} ~ 1 invoke write {\"token\":1} ~ 1 ok write {\"token\":1}")
                         .reason())
-                .isEqualTo("process 1 was let in with token 1 after token 2 was accepted from process 0");
+                .isEqualTo(
+                        "Stale fencing token accepted: process 1 used token 1, but process 0 had already used token 2");
     }
 }

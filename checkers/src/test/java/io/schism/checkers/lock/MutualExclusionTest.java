@@ -41,7 +41,7 @@ class MutualExclusionTest {
                 "0 invoke acquire ~ 0 ok acquire ~ 1 invoke acquire ~ 1 ok acquire ~ 0 invoke release ~ 0 ok release");
 
         assertThat(result.reason())
-                .isEqualTo("process 1 acquired the lock while process 0, which had acquired it before, still held it");
+                .isEqualTo("Lock held twice: process 1 acquired the lock, while process 0 still held it");
         assertThat(result.evidence().get(0).operations()).hasSize(5);
     }
 }

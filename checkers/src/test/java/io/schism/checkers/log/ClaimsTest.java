@@ -22,47 +22,50 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What is said of broken logs is true of all sends and polls. */
+/** Verifies every violation message of {@link ReplicatedLog} independently against the history of a buggy log. */
 class ClaimsTest {
     private static final String WHO = "process (\\d+) ";
     private static final String MESSAGE = "message (\\d+) of key (\\w+)";
 
     private static final Claims CLAIMS = new Claims()
             .add(
-                    WHO + "had " + MESSAGE + " at offset (\\d+), where " + WHO + "had message (\\d+) of key (\\w+)",
+                    "Inconsistent offsets: " + WHO + "observed " + MESSAGE + " at offset (\\d+), but " + WHO
+                            + "observed " + MESSAGE + " there",
                     (history, said) -> told(history, said, 1, 2, 3, 4).findAny().isPresent()
                             && told(history, said, 5, 6, 7, 4).findAny().isPresent()
                             && !said.group(2).equals(said.group(6)))
             .add(
-                    WHO + "had " + MESSAGE + " at offset (\\d+), but it stands at offset (\\d+), too",
+                    "Duplicate message: " + WHO + "observed " + MESSAGE
+                            + " at offset (\\d+), but it is also at offset (\\d+)",
                     (history, said) -> told(history, said, 1, 2, 3, 4).findAny().isPresent()
                             && entries(history)
                                     .anyMatch(entry ->
                                             entry.is(said.group(2), said.group(3)) && entry.offset() == number(said, 5))
                             && number(said, 4) != number(said, 5))
             .add(
-                    WHO
-                            + "put a message of key (\\w+) at offset (\\d+), (?:as the one that the same client had sent earlier|before the one that the same client had sent earlier, at (\\d+))",
+                    "Non-monotonic send: " + WHO
+                            + "received offset (\\d+) for key (\\w+), but its previous send had offset (\\d+)",
                     (history, said) -> {
                         List<Long> offsets = entries(history)
                                 .filter(entry -> entry.call().begun().f().equals("send")
                                         && entry.call().begun().process() == number(said, 1)
-                                        && entry.key().equals(said.group(2)))
+                                        && entry.key().equals(said.group(3)))
                                 .map(Entry::offset)
                                 .toList();
-                        if (said.group(4) == null) {
-                            return offsets.indexOf(number(said, 3)) < offsets.lastIndexOf(number(said, 3));
-                        }
-                        return number(said, 3) < number(said, 4)
-                                && offsets.indexOf(number(said, 4)) < offsets.lastIndexOf(number(said, 3));
+                        return number(said, 2) <= number(said, 4)
+                                && offsets.contains(number(said, 4))
+                                && offsets.indexOf(number(said, 4)) < offsets.lastIndexOf(number(said, 2));
                     })
-            .add(WHO + "gave offset (\\d+) of key (\\w+) after offset (\\d+)", (history, said) -> {
-                List<Long> offsets = polled(history, number(said, 1), said.group(3));
-                return number(said, 2) <= number(said, 4)
-                        && offsets.indexOf(number(said, 4)) < offsets.lastIndexOf(number(said, 2));
-            })
             .add(
-                    WHO + "went from offset (\\d+) of key (\\w+) to (\\d+), past " + MESSAGE + " at offset (\\d+)",
+                    "Non-monotonic poll: " + WHO + "polled offset (\\d+) of key (\\w+) after offset (\\d+)",
+                    (history, said) -> {
+                        List<Long> offsets = polled(history, number(said, 1), said.group(3));
+                        return number(said, 2) <= number(said, 4)
+                                && offsets.indexOf(number(said, 4)) < offsets.lastIndexOf(number(said, 2));
+                    })
+            .add(
+                    "Poll skip: " + WHO + "went from offset (\\d+) of key (\\w+) to (\\d+), skipping " + MESSAGE
+                            + " at offset (\\d+)",
                     (history, said) -> {
                         List<Long> offsets = polled(history, number(said, 1), said.group(3));
                         return Stream.iterate(1, i -> i < offsets.size(), i -> i + 1)
@@ -75,8 +78,8 @@ class ClaimsTest {
                                                 && entry.offset() == number(said, 7));
                     })
             .add(
-                    WHO + "had read key (\\w+) up to offset (\\d+) before " + WHO + "sent " + MESSAGE
-                            + ", but that stands at offset (\\d+)",
+                    "G1c-realtime: " + WHO + "had polled key (\\w+) up to offset (\\d+) before " + WHO + "sent "
+                            + MESSAGE + ", but that message has offset (\\d+)",
                     (history, said) -> {
                         Call send = sent(history, said, 4, 5, 6);
                         return number(said, 7) <= number(said, 3)
@@ -90,14 +93,15 @@ class ClaimsTest {
                                                 && entry.offset() == number(said, 7));
                     })
             .add(
-                    WHO + "acknowledged " + MESSAGE + " at offset (\\d+), and no client ever read it",
-                    (history, said) -> sent(history, said, 1, 2, 3).ok()
-                            && told(history, said, 1, 2, 3, 4).findAny().isPresent()
+                    "Lost write: " + MESSAGE + " from " + WHO
+                            + "was acknowledged with offset (\\d+), but no poll returned it",
+                    (history, said) -> sent(history, said, 3, 1, 2).ok()
+                            && told(history, said, 3, 1, 2, 4).findAny().isPresent()
                             && entries(history)
-                                    .noneMatch(entry -> entry.is(said.group(2), said.group(3))
+                                    .noneMatch(entry -> entry.is(said.group(1), said.group(2))
                                             && entry.call().begun().f().equals("poll")))
             .add(
-                    WHO + "gave " + MESSAGE + ", though " + WHO + "had refused it",
+                    "Aborted read: " + WHO + "polled " + MESSAGE + ", but its send by " + WHO + "had failed",
                     (history, said) -> sent(history, said, 4, 2, 3).failed()
                             && entries(history)
                                     .anyMatch(entry -> entry.is(said.group(2), said.group(3))
@@ -131,7 +135,7 @@ class ClaimsTest {
         return Long.parseLong(said.group(group));
     }
 
-    /** A message at an offset, as an answer has it. */
+    /** A message and its offset in a response. */
     private record Entry(Call call, String key, long offset, String message) {
         boolean is(String content, String of) {
             return message.equals(content) && key.equals(of);
@@ -165,7 +169,7 @@ class ClaimsTest {
                         && entry.offset() == number(said, offset));
     }
 
-    /** The offsets of a key that a process was given, in their order. */
+    /** Returns the offsets of a key that a process polled, in order. */
     private static List<Long> polled(Facts history, long process, String key) {
         return entries(history)
                 .filter(entry -> entry.call().begun().f().equals("poll")
@@ -185,7 +189,10 @@ class ClaimsTest {
                 .orElseThrow();
     }
 
-    /** Two clients send and two poll. Now and then a message is lost, stands twice, comes late, or is refused and there all the same. */
+    /**
+     * Returns a history with two producers and two consumers. At random, a message is lost, duplicated, misplaced, or
+     * stored although its send failed.
+     */
     private static History history(RandomGenerator random) {
         List<Operation> operations = new ArrayList<>();
         Map<String, List<List<Object>>> logs = new LinkedHashMap<>();

@@ -45,7 +45,7 @@ class ReplicatedLogTest {
                 .containsKey(anomaly);
     }
 
-    /** A message that nobody has read is lost only when everybody who read the logs from the start came to their ends. */
+    /** An unread message counts as lost only when every full read of the logs has reached the end. */
     @Test
     void findsALostMessageOnceAllLogsAreReadToTheirEnds() {
         String read = TWO_SENT + """
@@ -78,11 +78,12 @@ class ReplicatedLogTest {
 
         CheckResult result = check(text);
 
-        assertThat(result.reason()).contains("process 1 went from offset 1 of key k to 3, past message 8");
+        assertThat(result.reason())
+                .contains("Poll skip: process 1 went from offset 1 of key k to 3, skipping message 8");
         assertThat(result.details()).containsEntry("anomalies", Map.of("poll-skip", 1L));
     }
 
-    /** Every poll is in order, and everything is read in the end: only the cycle tells that process 1 never gets message 8. */
+    /** All polls are in order and every message is read. Only the cycle shows that process 1 never gets message 8. */
     @ParameterizedTest
     @CsvSource({"3, INVALID", "6, VALID"})
     void findsAMessageThatWasPutBehindAReader(long offset, Verdict verdict) {
@@ -103,7 +104,7 @@ class ReplicatedLogTest {
         if (verdict == Verdict.INVALID) {
             assertThat(result.details()).containsEntry("anomalies", Map.of("G1c-realtime", 1L));
             assertThat(result.reason())
-                    .contains("process 1 had read key k up to offset 5 before process 2 sent message 8 of key k");
+                    .contains("process 1 had polled key k up to offset 5 before process 2 sent message 8 of key k");
         }
     }
 
@@ -147,6 +148,6 @@ class ReplicatedLogTest {
                 1 ok poll {"k": [[1, 7], [2, 8]]}
                 """;
 
-        assertThat(check(text).reason()).contains("message 7 of key k, though process 0 had refused it");
+        assertThat(check(text).reason()).contains("message 7 of key k, but its send by process 0 had failed");
     }
 }

@@ -40,7 +40,9 @@ class MonotonicTest {
         CheckResult result =
                 check("0 invoke read ~ 0 ok read 2 ~ 1 invoke read ~ 1 ok read 1", Monotonic.Scope.REALTIME);
 
-        assertThat(result.reason()).isEqualTo("process 1 saw 1 after process 0 had already seen 2");
+        assertThat(result.reason())
+                .isEqualTo(
+                        "Non-monotonic read: read by process 1 returned 1, but read by process 0 had already returned 2");
         assertThat(result.evidence().get(0).operations()).hasSize(4);
     }
 }

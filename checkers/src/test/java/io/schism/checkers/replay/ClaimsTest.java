@@ -32,45 +32,59 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the replay says of a store with a mistake is true of all that its clients were told. */
+/** Verifies every violation message of {@link Replay} independently against the history of a buggy store. */
 class ClaimsTest {
     private static final int SEEDS = 25;
     private static final int STEPS = 400;
 
-    /** An entry as sentences name it, and in what it differs from the right one. */
-    private static final String ENTRY = "(nothing|k\\d [^,:]*?of position \\d+|lock/\\S+ [^,:]*?of position \\d+)";
-
-    private static final String DIFFERENCE =
-            "(?: created at position \\d+ instead of \\d+| without its lease| with lease \\d+ (?:though it has none|instead of \\d+))?";
+    private static final String ENTRY =
+            "(\\S+ \\(mod_revision=\\d+, version=\\d+)(?:, create_revision=\\d+)?(?:, lease=\\d+)?\\)";
+    private static final String ONE_EVENT = "(?:PUT|DELETE) \\S+(?: \\d+)?(?: \\([^)]*\\))?";
+    private static final String EVENTS = "(no event|" + ONE_EVENT + "(?: and " + ONE_EVENT + ")*)";
     private static final String REQUEST =
-            "((?:put|get|delete|txn|grant|compact|revoke|lock|unlock|release|acquire) .*?)";
-    private static final String ANSWERED = REQUEST + ", answered at position (\\d+): ";
+            "((?:put|get|delete|txn|grant|compact|revoke|lock|unlock) .*?) by process \\d+";
+    private static final String TIME = "(?: at \\S+ s)?";
+    private static final String DELIVERED = "the watch of process \\d+ delivered " + EVENTS;
+
+    /** Captures the request and the revision of its response. */
+    private static final String RETURNED = REQUEST + " returned revision (\\d+)" + TIME;
+
+    /** Captures the same groups as {@link #RETURNED}; the lookahead reads the request first. */
+    private static final String WRONG =
+            "Wrong response at revision (?=\\d+: " + REQUEST + ")(\\d+): \\1 by process \\d+ returned ";
 
     private static final Claims CLAIMS = new Claims()
             .add(
-                    "A watch from position (\\d+) on was told of position (\\d+) \\(.*\\)(?: after position (\\d+))?",
+                    "Events out of order: a watch from revision (\\d+) by process \\d+ delivered revision (\\d+) \\(.*\\)(?: after revision (\\d+))?"
+                            + TIME,
                     (history, said) -> tellings(history)
                             .filter(telling -> telling.from() == number(said, 1))
                             .map(telling -> telling.answer().changes().stream()
                                     .map(Entry::modified)
                                     .toList())
-                            .anyMatch(told -> said.group(3) == null
-                                    ? told.get(0) == number(said, 2)
-                                    : told.lastIndexOf(number(said, 2)) > told.indexOf(number(said, 3))))
+                            .anyMatch(revisions -> said.group(3) == null
+                                    ? revisions.get(0) == number(said, 2)
+                                    : revisions.lastIndexOf(number(said, 2)) > revisions.indexOf(number(said, 3))))
             .add(
-                    "At position (\\d+) one watch was told (.*), another (of no change|\\[.*])",
+                    "Replicas diverged at revision (\\d+): " + DELIVERED + ", " + DELIVERED,
                     (history, said) -> !said.group(2).equals(said.group(3))
-                            && versions(history, number(said, 1)).containsAll(List.of(said.group(2), plain(said, 3))))
-            .add("At position (\\d+) the log has (.*), which cannot follow (.*)", (history, said) -> {
-                Entry before = before(history, said);
-                return said.group(3).equals("a key that is not there")
-                        ? before == null || before.deleted()
-                        : before != null && said.group(3).startsWith(before.toString());
-            })
+                            && versions(history, number(said, 1)).containsAll(List.of(plain(said, 2), plain(said, 3))))
             .add(
-                    "(?:Stale read|Write out of order): " + REQUEST
-                            + " by process \\d+ returned revision (\\d+)(?: at \\S+ s)?,"
-                            + " but process \\d+ had received revision (\\d+)(?: at \\S+ s)?, before the request was sent",
+                    "Missing event before revision (\\d+): " + DELIVERED + TIME
+                            + ", (?:but the key did not exist|which cannot follow (.*))",
+                    (history, said) -> {
+                        Entry before = before(history, said);
+                        return said.group(3) == null
+                                ? before == null || before.deleted()
+                                : before != null
+                                        && said.group(3)
+                                                .equals(before.event() + " (version=" + before.version()
+                                                        + ", create_revision=" + before.created() + ")");
+                    })
+            .add(
+                    "(?:Stale read|Write out of order): " + RETURNED
+                            + ", but process \\d+ had already received revision (\\d+)" + TIME
+                            + ", before the request was sent",
                     (history, said) -> named(history, said)
                             .anyMatch(call -> history.calls().stream()
                                     .filter(Call::ok)
@@ -78,103 +92,105 @@ class ClaimsTest {
                                             && answer(other).position() >= number(said, 3)
                                             && number(said, 3) >= number(said, 2))))
             .add(
-                    ANSWERED + "it was (?:answered|told that before there was) " + ENTRY + DIFFERENCE
-                            + ", but there was " + ENTRY,
+                    WRONG + "(?:no prev_kv|(?:prev_kv )?" + ENTRY + ")" + TIME
+                            + "; expected (?:no prev_kv|(?:prev_kv )?" + ENTRY + ")(?: in its place)?",
                     (history, said) -> named(history, said)
                             .anyMatch(call -> told(call, said.group(3)) && stood(history, call, said.group(4))))
             .add(
-                    ANSWERED + "it was answered " + ENTRY + " where " + ENTRY + " belongs",
-                    (history, said) -> named(history, said)
-                            .anyMatch(call -> told(call, said.group(3)) && stood(history, call, said.group(4))))
-            .add(
-                    ANSWERED + "it was answered " + ENTRY + ", which was not there",
+                    WRONG + ENTRY + TIME + "; expected no further key",
                     (history, said) -> named(history, said)
                             .anyMatch(call -> told(call, said.group(3)) && !stood(history, call, said.group(3))))
             .add(
-                    ANSWERED + "it was not answered " + ENTRY + ", which was there",
+                    WRONG + "no entry for \\S+" + TIME + "; expected " + ENTRY,
                     (history, said) -> named(history, said).anyMatch(call -> stood(history, call, said.group(3))))
             .add(
-                    ANSWERED + "it was told that (\\d+) keys were (?:there|deleted), but it was (\\d+)",
+                    WRONG + "(?:count|deleted)=(\\d+)" + TIME
+                            + "; (?:the key did not exist|expected (?:count|deleted)=(\\d+))",
                     (history, said) -> named(history, said)
                             .anyMatch(call -> counts(answer(call)).contains(number(said, 3))
-                                    && number(said, 3) != number(said, 4)))
+                                    && number(said, 3) != (said.group(4) == null ? 0 : number(said, 4))))
             .add(
-                    ANSWERED
-                            + "(its comparisons hold|one of its comparisons does not hold) there, but it went the other way",
+                    WRONG + "succeeded=(true|false)" + TIME
+                            + "; expected succeeded=(?!\\3)(?:true, because all comparisons hold|false, because a comparison does not hold)",
                     (history, said) -> named(history, said)
                             .anyMatch(call -> wentWrong(history, call, request(call), answer(call), said)))
             .add(
-                    ANSWERED + "answered was (\\[.*]), but by (\\S+) there was (\\[.*])",
+                    WRONG + "(\\[.*])" + TIME + "; expected (\\[.*]), sorted by \\S+(?: in descending order)?",
                     (history, said) -> named(history, said)
-                            .anyMatch(call -> !said.group(3).equals(said.group(5))
+                            .anyMatch(call -> !said.group(3).equals(said.group(4))
                                     && entries(answer(call))
-                                            .map(Entry::toString)
+                                            .map(ClaimsTest::words)
                                             .allMatch(said.group(3)::contains)))
             .add(
-                    "two writes were acknowledged at position (\\d+)",
+                    "Revision used twice: " + REQUEST + " and " + REQUEST
+                            + " were both acknowledged at revision (\\d+)",
                     (history, said) -> history.calls().stream()
                                     .filter(call -> call.ok() && answer(call).changed())
-                                    .filter(call -> answer(call).position() == number(said, 1))
+                                    .filter(call -> answer(call).position() == number(said, 3))
                                     .count()
                             > 1)
             .add(
-                    "(\\S+) was acknowledged at position (\\d+) and must have made there (\\[.*]), but the log has (no change|\\[.*])",
-                    (history, said) -> history.ok(said.group(1)).stream()
-                                    .anyMatch(call -> answer(call).position() == number(said, 2))
+                    "Lost write: " + RETURNED + ", but watches delivered " + EVENTS + " for that revision; expected "
+                            + EVENTS,
+                    (history, said) -> named(history, said).findAny().isPresent()
                             && !said.group(3).equals(said.group(4))
-                            && versions(history, number(said, 2))
-                                    .contains(said.group(4).equals("no change") ? "of no change" : plain(said, 4)))
+                            && versions(history, number(said, 2)).contains(plain(said, 3)))
             .add(
-                    "lease (\\d+) was revoked at position (\\d+), but its key (.*) was still there",
-                    (history, said) -> history.ok("revoke").stream()
-                                    .anyMatch(call -> answer(call).position() == number(said, 2))
-                            && state(history, number(said, 2)).values().stream()
-                                    .anyMatch(entry -> entry.lease() == number(said, 1)
-                                            && entry.toString().equals(said.group(3))))
-            .add(
-                    "(.*) was answered at position (\\d+), but (.*) was still there",
+                    "Key survived revocation: " + RETURNED + ", but its key (\\S+) still existed",
                     (history, said) -> named(history, said).findAny().isPresent()
                             && state(history, number(said, 2)).values().stream()
-                                    .anyMatch(entry -> entry.toString().equals(said.group(3))))
+                                    .anyMatch(entry -> said.group(1).equals("revoke of lease " + entry.lease())
+                                            && entry.key().equals(said.group(3))))
             .add(
-                    "(\\S+) of (\\S+) was won at position (\\d+) by (\\S+), created at (\\d+), while (\\S+), created at (\\d+), still had it",
-                    (history, said) -> number(said, 7) < number(said, 5)
-                            && Stream.of(4, 6).allMatch(key -> {
-                                Entry held = state(history, number(said, 3)).get(said.group(key));
+                    "Lock not released: " + RETURNED + ", but the key still existed",
+                    (history, said) -> named(history, said).findAny().isPresent()
+                            && state(history, number(said, 2))
+                                    .containsKey(said.group(1).substring("unlock ".length())))
+            .add(
+                    "Lock held twice: " + RETURNED
+                            + " with owner (\\S+) \\(create_revision=(\\d+)\\), but the older key (\\S+) \\(create_revision=(\\d+)\\) still existed",
+                    (history, said) -> number(said, 6) < number(said, 4)
+                            && Stream.of(3, 5).allMatch(key -> {
+                                Entry held = state(history, number(said, 2)).get(said.group(key));
                                 return held != null && held.created() == number(said, key + 1);
                             }))
             .add(
-                    "the log has (.*) at position (\\d+), which no client wrote",
-                    (history, said) -> isThere(history, said, 1, 2)
-                            && sent(history, request -> request.toString().contains(value(said.group(1)) + " "))
-                                    .isEmpty())
+                    "Unexpected write at revision (\\d+): " + DELIVERED + TIME + ", which no client wrote",
+                    (history, said) -> isThere(history, said, 2, 1)
+                            && writers(history, value(said.group(2))).findAny().isEmpty())
             .add(
-                    "the log has (\\[.*]) at position (\\d+), which no client requested",
-                    (history, said) -> isThere(history, said, 1, 2)
-                            && unanswered(history, number(said, 2)).isEmpty())
+                    "Unexpected change at revision (\\d+): " + DELIVERED + TIME + ", which no client requested",
+                    (history, said) -> isThere(history, said, 2, 1)
+                            && unanswered(history, number(said, 1)).isEmpty())
             .add(
-                    "the log has (\\[.*]) at position (\\d+), but every request that can have made it is needed for another change",
-                    (history, said) -> isThere(history, said, 1, 2)
-                            && unanswered(history, number(said, 2)).stream()
+                    "Unexpected change at revision (\\d+): " + DELIVERED + TIME
+                            + ", but every request that could have made it is needed to explain another change",
+                    (history, said) -> isThere(history, said, 2, 1)
+                            && unanswered(history, number(said, 1)).stream()
                                     .allMatch(call -> log(history).keySet().stream()
-                                            .filter(position -> position != number(said, 2))
+                                            .filter(position -> position != number(said, 1))
                                             .anyMatch(position -> deletes(history, request(call), position))))
             .add(
-                    "(\\S+) (was refused|was acknowledged elsewhere), but the log has its (.*) at position (\\d+)",
-                    (history, said) -> isThere(history, said, 3, 4)
-                            && writers(history, said.group(3))
-                                    .allMatch(call -> said.group(2).equals("was refused")
-                                            ? call.failed()
-                                            : call.ok() && answer(call).position() != number(said, 4)))
+                    "Failed write applied: " + REQUEST + " failed" + TIME
+                            + ", but (?:its (PUT \\S+) )?appears at revision (\\d+)",
+                    (history, said) -> appears(history, written(said, 2), number(said, 3))
+                            && writers(history, written(said, 2)).allMatch(Call::failed))
             .add(
-                    "(\\S+) took effect again at position (\\d+)",
-                    (history, said) -> log(history).getOrDefault(number(said, 2), List.of()).stream()
-                            .filter(change -> change.value() != null)
-                            .anyMatch(change -> log(history).headMap(number(said, 2)).values().stream()
-                                    .flatMap(List::stream)
-                                    .anyMatch(earlier -> Objects.equals(earlier.value(), change.value()))))
+                    "Write applied twice: " + REQUEST
+                            + " was acknowledged at revision (\\d+) and (?:its (PUT \\S+) )?also appears at revision (\\d+)",
+                    (history, said) -> appears(history, written(said, 3), number(said, 4))
+                            && number(said, 2) != number(said, 4)
+                            && writers(history, written(said, 3))
+                                    .allMatch(call -> call.ok() && answer(call).position() == number(said, 2)))
             .add(
-                    "at position (\\d+) the log has (\\[.*]), but (.*) makes (\\[.*]) of the state there",
+                    "Write applied twice: " + REQUEST
+                            + " was applied at revision (\\d+) and (?:its (PUT \\S+) )?also appears at revision (\\d+)",
+                    (history, said) -> number(said, 2) < number(said, 4)
+                            && Stream.of(2, 4)
+                                    .allMatch(group -> appears(history, written(said, 3), number(said, group))))
+            .add(
+                    "Torn write at revision (\\d+): watches delivered " + EVENTS + " for " + REQUEST + "; expected "
+                            + EVENTS,
                     (history, said) -> isThere(history, said, 2, 1)
                             && !said.group(2).equals(said.group(4))
                             && sent(history, request -> request.toString().equals(said.group(3))).stream()
@@ -183,32 +199,31 @@ class ClaimsTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void sayWhatIsTrue(Mistake mistake) {
-        int said = 0;
+        int messages = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             History history = Simulation.run(mistake, seed, STEPS);
             CheckResult result = new Replay().check(history, Budget.ofDefaults());
             for (Evidence evidence : result.evidence()) {
                 CLAIMS.demand(history, evidence.contradiction());
-                said++;
+                messages++;
             }
             if (result.verdict() == Verdict.INVALID) {
                 assertThat(result.reason()).startsWith(result.evidence().get(0).contradiction());
             }
         }
-        assertThat(said).isPositive();
+        assertThat(messages).isPositive();
     }
 
     private static long number(Matcher said, int group) {
         return Long.parseLong(said.group(group));
     }
 
-    /** Changes as they were told, without the words that tell in what they differ from the right ones. */
+    /** Returns the events in a group, without the fields that distinguish them from similar events. */
     private static String plain(Matcher said, int group) {
-        return said.group(group)
-                .replaceAll("(version \\d+\\)) (?:of position|created at|without|with lease)[^,\\]]*", "$1");
+        return said.group(group).replaceAll(" \\((?:version|create_revision|lease)=[^)]*\\)", "");
     }
 
-    /** What one watch was told. */
+    /** A watch response and the start revision of its request. */
     private record Telling(long from, Told answer) {}
 
     private static Stream<Telling> tellings(Facts history) {
@@ -216,13 +231,13 @@ class ClaimsTest {
                 .map(call -> new Telling(Math.max(1, ((Changes) request(call)).from()), (Told) answer(call)));
     }
 
-    /** All that was told of a position. */
+    /** Returns every distinct set of events that watches delivered for a revision. */
     private static List<String> versions(Facts history, long position) {
         return tellings(history)
                 .filter(telling -> telling.from() <= position
                         && position <= telling.answer().position())
                 .map(telling -> told(telling, position))
-                .map(changes -> changes.isEmpty() ? "of no change" : changes.toString())
+                .map(Entry::events)
                 .distinct()
                 .toList();
     }
@@ -233,7 +248,7 @@ class ClaimsTest {
                 .toList();
     }
 
-    /** When anybody was first told that the store was at this position or behind it. */
+    /** Returns the history index at which a client first observed this revision or a later one. */
     private static long firstTold(Facts history, long position) {
         return history.calls().stream()
                 .filter(call -> call.ok() && answer(call).position() >= position)
@@ -242,7 +257,7 @@ class ClaimsTest {
                 .orElseThrow();
     }
 
-    /** By position: what most watches were told. */
+    /** Returns the events that most watches delivered, by revision. */
     private static TreeMap<Long, List<Entry>> log(Facts history) {
         Map<Long, Map<List<Entry>, Integer>> votes = new TreeMap<>();
         tellings(history).forEach(telling -> {
@@ -278,12 +293,12 @@ class ClaimsTest {
 
     private static boolean isThere(Facts history, Matcher said, int what, int position) {
         List<Entry> changes = log(history).getOrDefault(number(said, position), List.of());
-        return changes.toString().equals(said.group(what))
-                || changes.stream().anyMatch(change -> change.toString().equals(said.group(what)));
+        return Entry.events(changes).equals(plain(said, what))
+                || changes.stream().anyMatch(change -> change.event().equals(said.group(what)));
     }
 
     private static Entry before(Facts history, Matcher said) {
-        String key = said.group(2).replaceFirst("^the deletion of ", "").split(" ")[0];
+        String key = said.group(2).split("[ =]")[1];
         return log(history).headMap(number(said, 1)).values().stream()
                 .flatMap(List::stream)
                 .filter(change -> change.key().equals(key))
@@ -299,7 +314,7 @@ class ClaimsTest {
         return StoreAnswer.of(request(call), call.answer());
     }
 
-    /** The calls with this request, the first group, that were answered at this position, the second. */
+    /** Returns the calls whose request is group 1 and whose response has the revision in group 2. */
     private static Stream<Call> named(Facts history, Matcher said) {
         return history.calls().stream()
                 .filter(Call::ok)
@@ -335,25 +350,29 @@ class ClaimsTest {
                 : answer instanceof Deleted deleted ? List.of(deleted.count()) : List.of();
     }
 
+    /** Formats an entry as {@link #ENTRY} captures it. */
     private static String words(Entry entry) {
-        return entry + " of position " + entry.modified();
+        return entry.toString().replaceFirst("\\)$", "");
     }
 
     private static boolean told(Call call, String entry) {
-        return entry.equals("nothing")
-                || entries(answer(call)).map(ClaimsTest::words).anyMatch(entry::equals);
+        return entry == null || entries(answer(call)).map(ClaimsTest::words).anyMatch(entry::equals);
     }
 
-    /** Whether the store held this when the call took effect, or at an older position for which it asked, or the call itself wrote it. */
+    /**
+     * Returns whether the entry existed when the call was applied or at a revision that it read, or if the call wrote
+     * it.
+     */
     private static boolean stood(Facts history, Call call, String entry) {
         StoreAnswer answer = answer(call);
         long now = answer.changed() ? answer.position() - 1 : answer.position();
-        return entry.equals("nothing")
+        return entry == null
                 || Stream.concat(Stream.of(now), asOf(request(call)))
                         .flatMap(position -> state(history, position).values().stream())
                         .flatMap(held -> Stream.of(held, held.withoutValue()))
                         .anyMatch(held -> words(held).equals(entry))
-                || (request(call).toString().contains(value(entry)) && entry.endsWith(" " + answer.position()));
+                || (request(call).toString().contains(value(entry))
+                        && entry.contains("mod_revision=" + answer.position() + ","));
     }
 
     private static Stream<Long> asOf(StoreRequest request) {
@@ -362,8 +381,18 @@ class ClaimsTest {
                 : request instanceof Get get && get.at() > 0 ? Stream.of(get.at()) : Stream.of();
     }
 
+    /** Returns the value in an entry, an event or a put request. */
     private static String value(String entry) {
-        return entry.replaceFirst("^\\S+ = (.*) \\(version .*", "$1");
+        return entry.replaceFirst("^[^=(]*=(.*?)(?: \\(.*)?$", "$1");
+    }
+
+    /** Returns the value of the event in a group, or of the put in group 1 if the message names no event. */
+    private static String written(Matcher said, int event) {
+        return value(Objects.requireNonNullElse(said.group(event), said.group(1)));
+    }
+
+    private static boolean appears(Facts history, String value, long position) {
+        return log(history).getOrDefault(position, List.of()).stream().anyMatch(change -> value.equals(change.value()));
     }
 
     private static boolean wentWrong(Facts history, Call call, StoreRequest request, StoreAnswer answer, Matcher said) {
@@ -374,7 +403,7 @@ class ClaimsTest {
         Map<String, Entry> state = state(history, whole.changed() ? whole.position() - 1 : whole.position());
         boolean holds = txn.comparisons().stream().allMatch(each -> each.holds(state.get(each.key())));
         if (holds != decided.succeeded()) {
-            return holds == said.group(3).startsWith("its");
+            return decided.succeeded() == Boolean.parseBoolean(said.group(3));
         }
         List<StoreRequest> steps = holds ? txn.then() : txn.otherwise();
         return IntStream.range(0, steps.size())
@@ -382,19 +411,18 @@ class ClaimsTest {
                         wentWrong(history, call, steps.get(i), decided.answers().get(i), said));
     }
 
-    private static Stream<Call> writers(Facts history, String entry) {
-        String value = value(entry);
-        return history.calls().stream().filter(call -> (request(call) + " ").matches(".* = " + value + "[\\], ].*"));
+    private static Stream<Call> writers(Facts history, String value) {
+        return history.calls().stream().filter(call -> (request(call) + ";").matches(".*put \\S+=" + value + "[;}].*"));
     }
 
-    /** Deletions without an answer that can have made what the log has at a position, because they were sent before anybody was told of it. */
+    /** Returns the indeterminate deletes that match a revision and were sent before any client observed it. */
     private static List<Call> unanswered(Facts history, long position) {
         return sent(history, request -> deletes(history, request, position)).stream()
                 .filter(call -> !call.ok() && !call.failed() && call.begin() < firstTold(history, position))
                 .toList();
     }
 
-    /** Whether the request is a deletion, and makes of the state before the position just what the log has there. */
+    /** Returns whether the request is a delete that makes exactly the changes of this revision. */
     private static boolean deletes(Facts history, StoreRequest request, long position) {
         Map<String, Entry> before = state(history, position - 1);
         List<String> gone = log(history).get(position).stream().map(Entry::key).toList();

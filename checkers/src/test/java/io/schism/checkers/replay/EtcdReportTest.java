@@ -76,10 +76,10 @@ class EtcdReportTest {
     @CsvSource(delimiter = '|', textBlock = """
             0 | 4 | k1,b,3,2 k2,c,4,1 | VALID   |
             3 | 4 | k1,b,3,2          | VALID   |
-            0 | 4 | k1,b,3,2          | INVALID | it was told that 1 keys were there, but it was 2
-            0 | 4 | k1,a,2,1 k2,c,4,1 | INVALID | it was answered k1 = a
-            0 | 4 | k1,b,3,1 k2,c,4,1 | INVALID | version 1
-            0 | 3 | k1,b,3,2          | INVALID | had received revision 4
+            0 | 4 | k1,b,3,2          | INVALID | returned count=1; expected count=2
+            0 | 4 | k1,a,2,1 k2,c,4,1 | INVALID | returned k1=a
+            0 | 4 | k1,b,3,1 k2,c,4,1 | INVALID | version=1); expected k1=b (mod_revision=3, version=2)
+            0 | 3 | k1,b,3,2          | INVALID | had already received revision 4
             """)
     void holdsReadsAgainstAcknowledgedWritesWhereNobodyWatched(
             long at, long revision, String entries, Verdict expected, String reason) throws IOException {
@@ -102,10 +102,10 @@ class EtcdReportTest {
         String c = event("k2", "c", 4, true);
 
         assertThat(check(WRITES, watch(a, b, c), watch(a + "," + b)).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(check(WRITES, watch(a, c, b)).reason()).contains("was told of position 3");
+        assertThat(check(WRITES, watch(a, c, b)).reason()).contains("delivered revision 3");
         assertThat(check(WRITES, watch(a, b, c), watch(a, c)).verdict()).isEqualTo(Verdict.INVALID);
         assertThat(check(watch(a, b, c)).verdict()).isEqualTo(Verdict.VALID);
-        assertThat(check(watch(a, b.replace("false", "true"))).reason()).contains("created the key");
+        assertThat(check(watch(a, b.replace("false", "true"))).reason()).contains("with IsCreate=true");
     }
 
     @Test

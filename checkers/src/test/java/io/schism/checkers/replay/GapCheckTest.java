@@ -38,7 +38,7 @@ class GapCheckTest {
                 """);
 
         assertThat(result.reason())
-                .isEqualTo("Lost write: get by process 1 returned a = x (version 1) with mod_revision 2 as of revision"
+                .isEqualTo("Lost write: get by process 1 returned a=x (mod_revision=2, version=1) as of revision"
                         + " 1000 at 4.124 s, but put by process 0 wrote a at revision 3, acknowledged at 0.040 s");
         assertThat(result.evidence().get(0).operations())
                 .extracting(Operation::index)

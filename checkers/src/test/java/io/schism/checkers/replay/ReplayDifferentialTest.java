@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The same small histories, once with positions for the replay and once without them as registers for the general search. The replay knows more, so it
- * must convict whatever the search convicts.
+ * Checks the same small histories with {@link Replay} and, without revisions, with the linearizability search. The
+ * replay has more information, so it must detect every violation that the search detects.
  */
 class ReplayDifferentialTest {
     @ParameterizedTest

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each mistake that a store can make is found and called by its name, and a store without a mistake is never convicted. */
+/** Seeded-bug test: every bug of the simulated store is detected and named, and the control runs are valid. */
 class ReplayRedGateTest {
     private static CheckResult check(Mistake mistake, long seed) {
         return new Replay().check(Simulation.run(mistake, seed, 4_000), Budget.ofDefaults());
@@ -43,7 +43,7 @@ class ReplayRedGateTest {
                 anomalies.keySet().forEach(title -> titles.add(String.valueOf(title)));
             }
         }
-        // A mistake is made by chance, so a run may end before it was.
+        // Bugs trigger at random, so a run may end before its bug has triggered.
         assertThat(convicted).isGreaterThanOrEqualTo(10);
         assertThat(titles).containsAnyElementsOf(mistake.titles);
     }

@@ -6,6 +6,7 @@ import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Lines;
 import io.schism.checkers.Verdict;
+import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -13,14 +14,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Small histories with known verdicts. The log of all of them is {@link #LOG}: a was written at 2 and 3, b at 4, and a deleted at 5. */
+/**
+ * Checks small histories with known verdicts. Most use {@link #LOG}: key a is written at revisions 2 and 3, b is
+ * written at 4, and a is deleted at 5.
+ */
 class ReplayTest {
     private static final String LOG = """
             9 invoke changes {"from":1}
             9 ok changes {"at":5,"changes":[["a",2,"x",1,2],["a",3,"y",2,2],["b",4,"z",1,4],["a",5]]}
             """;
 
-    /** What makes the log; tests leave one out or add to it. */
+    /** The writes that produce {@link #LOG}. Tests remove or add operations. */
     private static final String WRITES = """
             0 invoke put {"key":"a","value":"x"}
             0 ok put {"at":2}
@@ -40,57 +44,57 @@ class ReplayTest {
             """;
 
     enum Row {
-        ALL_IS_WELL(Verdict.VALID, "", WRITES + LOG),
-        READ_OF_THE_STATE_AT_ITS_POSITION(Verdict.VALID, "", """
+        CORRECT_HISTORY(Verdict.VALID, "", WRITES + LOG),
+        READ_OF_THE_STATE_AT_ITS_REVISION(Verdict.VALID, "", """
                 1 invoke get {"key":"a","to":"c"}
                 """ + WRITES + """
                 1 ok get {"at":4,"count":2,"entries":[["a",3,"y",2,2],["b",4,"z",1,4]]}
                 """ + LOG),
-        READ_WITH_A_VALUE_OF_ANOTHER_POSITION(Verdict.INVALID, "wrong-answer", """
+        READ_WITH_A_VALUE_OF_ANOTHER_REVISION(Verdict.INVALID, "wrong-answer", """
                 1 invoke get {"key":"a"}
                 """ + WRITES + """
                 1 ok get {"at":3,"count":1,"entries":[["a",2,"x",1,2]]}
                 """ + LOG),
-        READ_THAT_IS_OLDER_THAN_WHAT_WAS_KNOWN(Verdict.INVALID, "stale-read", WRITES + """
+        STALE_READ(Verdict.INVALID, "stale-read", WRITES + """
                 1 invoke get {"key":"a"}
                 1 ok get {"at":4,"count":1,"entries":[["a",3,"y",2,2]]}
                 """ + LOG),
-        SERIALIZABLE_READS_MAY_BE_OLD(Verdict.VALID, "", WRITES + """
+        SERIALIZABLE_READS_MAY_BE_STALE(Verdict.VALID, "", WRITES + """
                 1 invoke get {"key":"a","serializable":true}
                 1 ok get {"at":4,"count":1,"entries":[["a",3,"y",2,2]]}
                 """ + LOG),
-        READ_OF_AN_OLD_POSITION(Verdict.VALID, "", WRITES + """
+        READ_OF_AN_OLD_REVISION(Verdict.VALID, "", WRITES + """
                 1 invoke get {"key":"a","at":2}
                 1 ok get {"at":5,"count":1,"entries":[["a",2,"x",1,2]]}
                 """ + LOG),
-        READ_OF_AN_OLD_POSITION_WHEN_A_LEASE_HAS_ENDED_BEHIND_THE_LOG(Verdict.VALID, "", WRITES + LOG + """
+        READ_OF_AN_OLD_REVISION_WHEN_A_LEASE_HAS_ENDED_AFTER_THE_LOG_ENDS(Verdict.VALID, "", WRITES + LOG + """
                 1 invoke get {"key":"b","at":5}
                 1 ok get {"at":6,"count":1,"entries":[["b",4,"z",1,4]]}
                 """),
-        WRONG_READ_OF_AN_OLD_POSITION_ANSWERED_BEHIND_THE_LOG(Verdict.INVALID, "wrong-answer", WRITES + LOG + """
+        WRONG_READ_OF_AN_OLD_REVISION_RETURNED_AFTER_THE_LOG_ENDS(Verdict.INVALID, "wrong-answer", WRITES + LOG + """
                 1 invoke get {"key":"b","at":5}
                 1 ok get {"at":6,"count":0}
                 """),
-        READ_OF_AN_OLD_POSITION_WITH_A_NEWER_VALUE(Verdict.INVALID, "wrong-answer", WRITES + """
+        READ_OF_AN_OLD_REVISION_WITH_A_NEWER_VALUE(Verdict.INVALID, "wrong-answer", WRITES + """
                 1 invoke get {"key":"a","at":2}
                 1 ok get {"at":5,"count":1,"entries":[["a",3,"y",2,2]]}
                 """ + LOG),
         WRITE_THAT_IS_NOT_IN_THE_LOG(
                 Verdict.INVALID, "lost-write", WRITES.replace("\"value\":\"z\"", "\"value\":\"w\"") + LOG),
-        UNANSWERED_WRITE_THAT_TOOK_EFFECT(
+        INDETERMINATE_WRITE_THAT_WAS_APPLIED(
                 Verdict.VALID,
                 "",
                 WRITES.replace("0 ok put {\"at\":4}", "0 info put null")
                                 .replace("0 invoke delete", "1 invoke delete")
                                 .replace("0 ok delete", "1 ok delete")
                         + LOG),
-        REFUSED_WRITE_THAT_TOOK_EFFECT(
+        FAILED_WRITE_THAT_WAS_APPLIED(
                 Verdict.INVALID, "refused-yet-done", WRITES.replace("0 ok put {\"at\":4}", "0 fail put null") + LOG),
-        CHANGE_THAT_NOBODY_ASKED_FOR(
+        CHANGE_WITHOUT_A_REQUEST(
                 Verdict.INVALID, "unasked-change", WRITES.replaceAll("(?s)0 invoke delete.*", "") + LOG),
-        UNANSWERED_DELETION_THAT_TOOK_EFFECT(
+        INDETERMINATE_DELETION_THAT_WAS_APPLIED(
                 Verdict.VALID, "", WRITES.replaceAll("0 ok delete.*", "0 info delete null") + LOG),
-        ONE_UNANSWERED_DELETION_CANNOT_HAPPEN_TWICE(Verdict.INVALID, "unasked-change", """
+        ONE_INDETERMINATE_DELETION_CANNOT_HAPPEN_TWICE(Verdict.INVALID, "unasked-change", """
                 0 invoke put {"key":"a","value":"x"}
                 0 ok put {"at":2}
                 0 invoke delete {"key":"a"}
@@ -100,15 +104,15 @@ class ReplayTest {
                 9 invoke changes {"from":1}
                 9 ok changes {"at":5,"changes":[["a",2,"x",1,2],["a",3],["a",4,"y",1,4],["a",5]]}
                 """),
-        APPENDS_OF_WHICH_ONE_HAS_NO_ANSWER(Verdict.VALID, "", appends(2)),
-        APPEND_WITHOUT_AN_ANSWER_THAT_HAPPENED_TWICE(Verdict.INVALID, "unasked-change", appends(3)),
+        APPENDS_OF_WHICH_ONE_IS_INDETERMINATE(Verdict.VALID, "", appends(2)),
+        INDETERMINATE_APPEND_APPLIED_TWICE(Verdict.INVALID, "unasked-change", appends(3)),
         MEMBERS_THAT_DISAGREE(Verdict.INVALID, "members-disagree", WRITES + LOG + """
                 8 invoke changes {"from":3}
                 8 ok changes {"at":5,"changes":[["a",3,"y",2,2],["a",5]]}
                 """),
         WATCH_OF_ONE_KEY(Verdict.VALID, "", WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"a\",5]")),
         WATCH_OF_ONE_KEY_THAT_MISSES_A_CHANGE(Verdict.INVALID, "watch-disagrees", WRITES + LOG + watchOfA("[\"a\",5]")),
-        WATCH_OF_ONE_KEY_THAT_IS_TOLD_OF_ANOTHER(
+        WATCH_OF_ONE_KEY_THAT_DELIVERS_ANOTHER_KEY(
                 Verdict.INVALID,
                 "watch-disagrees",
                 WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"b\",4,\"z\",1,4],[\"a\",5]")),
@@ -128,17 +132,15 @@ class ReplayTest {
                 9 invoke changes {"from":1}
                 9 ok changes {"at":2,"changes":[["a",2,"x",1,2]]}
                 """),
-        TWO_WRITES_AT_ONE_POSITION(Verdict.INVALID, "position-shared", WRITES + """
+        TWO_WRITES_AT_ONE_REVISION(Verdict.INVALID, "position-shared", WRITES + """
                 1 invoke put {"key":"b","value":"w"}
                 1 ok put {"at":4}
                 """ + LOG),
         LEASE_THAT_ENDED_IN_TIME(Verdict.VALID, "", lease(2_500)),
         LEASE_THAT_ENDED_EARLY(Verdict.INVALID, "lease-ended-early", lease(1_500)),
         LEASE_RENEWED_AT_ANOTHER_LEADER_THAT_ENDED_EARLY(Verdict.INVALID, "lease-ended-early", renewed("", "")),
-        LEASE_RENEWED_AT_ANOTHER_LEADER_WHERE_THAT_BINDS_NO_OTHER(
-                Verdict.VALID, "", renewed(",\"term\":1", ",\"term\":2")),
-        LEASE_RENEWED_BY_A_LEADER_THAT_WAS_DEPOSED(
-                Verdict.VALID, "", renewed(",\"leader\":1", ",\"leader\":1") + grantIn(2)),
+        LEASE_RENEWED_AT_ANOTHER_LEADER_IN_A_LATER_TERM(Verdict.VALID, "", renewed(",\"term\":1", ",\"term\":2")),
+        LEASE_RENEWED_BY_A_STALE_LEADER(Verdict.VALID, "", renewed(",\"leader\":1", ",\"leader\":1") + grantIn(2)),
         LEASE_RENEWED_BY_THE_LEADER_UNDER_WHICH_IT_ENDED_EARLY(
                 Verdict.INVALID, "lease-ended-early", renewed(",\"leader\":1", ",\"leader\":2") + grantIn(2)),
         LEASE_RENEWED_BY_A_LEADER_THAT_STILL_GRANTED_AFTERWARDS(
@@ -159,10 +161,10 @@ class ReplayTest {
         COMPARISON_OF_AN_EMPTY_RANGE_THAT_HOLDS(Verdict.VALID, "", compared("\"c\",\"version\",\"=\",0,\"d\"")),
         COMPARISON_OF_AN_EMPTY_RANGE_THAT_DOES_NOT(
                 Verdict.INVALID, "wrong-answer", compared("\"c\",\"version\",\">\",0,\"d\"")),
-        WATCH_THAT_TELLS_WHAT_WAS_THERE(Verdict.VALID, "", WRITES + LOG + before(X + "," + Y)),
-        WATCH_THAT_TELLS_NOT_ALL_THAT_WAS_THERE(Verdict.INVALID, "watch-disagrees", WRITES + LOG + before(Y)),
-        WATCH_THAT_TELLS_NOTHING_OF_WHAT_WAS_COMPACTED(Verdict.VALID, "", WRITES + LOG + COMPACTION + before(Y)),
-        WATCH_THAT_TELLS_WRONGLY_WHAT_WAS_COMPACTED(
+        WATCH_WITH_CORRECT_PREV_KV(Verdict.VALID, "", WRITES + LOG + before(X + "," + Y)),
+        WATCH_WITH_MISSING_PREV_KV(Verdict.INVALID, "watch-disagrees", WRITES + LOG + before(Y)),
+        WATCH_WITHOUT_COMPACTED_PREV_KV(Verdict.VALID, "", WRITES + LOG + COMPACTION + before(Y)),
+        WATCH_WITH_WRONG_COMPACTED_PREV_KV(
                 Verdict.INVALID, "watch-disagrees", WRITES + LOG + COMPACTION + before(Y + "," + Y)),
         LEASE_THAT_NEVER_ENDS(Verdict.INVALID, "lease-never-ended", abandoned("", 14_100, 1)),
         LEASE_THAT_ENDS_LATE(Verdict.VALID, "", abandoned("", 14_000, 1)),
@@ -177,20 +179,20 @@ class ReplayTest {
                 nemesis info pause {"id":1,"phase":"begun"} @20
                 nemesis info pause {"id":1,"phase":"healed"} @4000
                 """, 14_100, 1)),
-        CAMPAIGN_WON_BEHIND_THE_LOG(Verdict.VALID, "", campaigns("", 3, "")),
-        CAMPAIGN_ANSWERED_WITH_ANOTHER_CREATION(
+        CAMPAIGN_WON_AFTER_THE_LOG_ENDS(Verdict.VALID, "", campaigns("", 3, "")),
+        CAMPAIGN_WITH_WRONG_CREATE_REVISION(
                 Verdict.INVALID, "wrong-answer", campaigns("", 3, "").replace("\"created\":3", "\"created\":1")),
-        QUESTIONS_AND_ANSWERS_THAT_ARE_NONE(Verdict.UNKNOWN, "", WRITES + LOG + """
+        MALFORMED_REQUEST_AND_RESPONSE(Verdict.UNKNOWN, "", WRITES + LOG + """
                 1 invoke changes {"from":1,"until":"x"}
                 1 fail changes null
                 2 invoke put {"key":"c","value":"z"}
                 2 ok put {"at":-1}
                 """),
-        REVOCATION_OF_NOTHING(Verdict.VALID, "", WRITES + LOG + """
+        REVOKE_WITHOUT_A_LEASE(Verdict.VALID, "", WRITES + LOG + """
                 1 invoke revoke null
                 1 fail revoke null
                 """),
-        LEASE_THAT_TAKES_A_KEY_AFTER_ITS_END(Verdict.INVALID, "lease-outlived", """
+        PUT_WITH_A_REVOKED_LEASE(Verdict.INVALID, "lease-outlived", """
                 0 invoke grant {"seconds":2}
                 0 ok grant {"at":1,"lease":7,"seconds":2}
                 0 invoke revoke {"lease":7}
@@ -200,12 +202,12 @@ class ReplayTest {
                 9 invoke changes {"from":1}
                 9 ok changes {"at":2,"changes":[["a",2,"x",1,2,7]]}
                 """),
-        NODE_THAT_DOES_NOT_TELL_ITS_CHANGES(Verdict.UNKNOWN, "", WRITES + LOG + """
+        NODE_WHOSE_WATCH_LAGS(Verdict.UNKNOWN, "", WRITES + LOG + """
                 8 invoke changes {"from":1,"until":5,"node":2}
                 8 ok changes {"at":3,"changes":[["a",2,"x",1,2],["a",3,"y",2,2]]}
                 """),
         NO_WATCH(Verdict.UNKNOWN, "", WRITES),
-        ANSWERS_BEHIND_THE_LOG(Verdict.UNKNOWN, "", WRITES + LOG + """
+        RESPONSES_AFTER_THE_LOG_ENDS(Verdict.UNKNOWN, "", WRITES + LOG + """
                 1 invoke put {"key":"c","value":"later"}
                 1 ok put {"at":6}
                 """);
@@ -220,7 +222,7 @@ class ReplayTest {
             this.history = history;
         }
 
-        /** Two campaigns are won. The log does not have the end of the first one's key, and ends with what follows. */
+        /** Returns two successful campaigns, followed by {@code after}. The key of the first one is never deleted. */
         private static String campaigns(String after, long end, String last) {
             return """
                     0 invoke campaign {"name":"e","lease":1,"value":"v0"}
@@ -232,7 +234,7 @@ class ReplayTest {
                     """.formatted(after, end, last);
         }
 
-        /** A lease of two seconds that is renewed after 1.5 s, and whose key is gone one second later. */
+        /** Returns a lease with a TTL of 2 s and a keep-alive at 1.5 s, whose key is deleted at 2.5 s. */
         private static String renewed(String grant, String renewal) {
             return """
                     0 invoke grant {"seconds":2} @0
@@ -246,13 +248,13 @@ class ReplayTest {
                     """.formatted(grant, renewal);
         }
 
-        /** The store says that this comparison holds at position 4. */
+        /** Returns a history in which the store reports that this comparison holds at revision 4. */
         private static String compared(String comparison) {
             return "1 invoke txn {\"if\":[[" + comparison + "]]}\n" + WRITES
                     + "1 ok txn {\"at\":4,\"succeeded\":true}\n" + LOG;
         }
 
-        /** A watch of all changes of a, and what it is told that a had before them. */
+        /** Returns a watch of key a that delivers all its events with these prev_kv entries. */
         private static String before(String previous) {
             return """
                     8 invoke changes {"key":"a","from":2,"previous":true}
@@ -260,7 +262,10 @@ class ReplayTest {
                     """.formatted(X, Y, previous);
         }
 
-        /** A lease of two seconds from term 1. Its key is still there when another grant is sent at this time and answered in this term. */
+        /**
+         * Returns a lease with a TTL of 2 s from term 1. Its key still exists when another grant is sent at
+         * {@code sent} ms and acknowledged in {@code term}.
+         */
         private static String abandoned(String meanwhile, long sent, long term) {
             return """
                     0 invoke grant {"seconds":2} @0
@@ -281,7 +286,7 @@ class ReplayTest {
                     """.formatted(told);
         }
 
-        /** As {@link #renewed}. A grant that is sent at this time, near the renewal, is answered in the same term. */
+        /** Extends {@link #renewed} with a grant that is sent near the keep-alive and acknowledged in the same term. */
         private static String grantAfterRenewal(long sent) {
             String grant = "1 invoke grant {\"seconds\":2} @" + sent + "\n";
             String next = sent < 1_510 ? "0 ok renew" : "9 invoke";
@@ -291,7 +296,7 @@ class ReplayTest {
                             "9 invoke", "1 ok grant {\"at\":2,\"lease\":8,\"seconds\":2,\"leader\":1} @1530\n9 invoke");
         }
 
-        /** Another lease, granted in this term after the first has ended. */
+        /** Returns the grant of a second lease in this term, after the first lease has expired. */
         private static String grantIn(long term) {
             return """
                     0 invoke grant {"seconds":2} @2600
@@ -299,7 +304,10 @@ class ReplayTest {
                     """.formatted(term);
         }
 
-        /** One is acknowledged at position 1, the other was done at all later ones up to this. */
+        /**
+         * Returns an append acknowledged at revision 1, and an indeterminate one applied at revisions 2 to
+         * {@code last}.
+         */
         private static String appends(int last) {
             return """
                     0 invoke append {"key":"a","element":"1"}
@@ -311,7 +319,7 @@ class ReplayTest {
                     """.formatted(last, last == 2 ? "" : ",[\"a\",3,\"1 2 2\",3,1]");
         }
 
-        /** A lease of two seconds from the start on, whose key is gone after so many milliseconds. */
+        /** Returns a lease with a TTL of 2 s, granted at time 0, whose key is deleted at {@code gone} ms. */
         private static String lease(long gone) {
             return """
                     0 invoke grant {"seconds":2} @0
@@ -335,14 +343,14 @@ class ReplayTest {
         }
     }
 
-    /** Two values that look the same tell a reader nothing. */
+    /** A message must show the differing field if two entries would otherwise look the same. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
             value = {
-                "[\"a\",2,\"\",1,2] | a (version 1) of position 2 without its lease, but there was a (version 1) of position 2",
-                "[\"a\",2,\"\",1,2,8] | a (version 1) of position 2 with lease 8 instead of 7, but",
-                "[\"a\",2,\"\",1,1,7] | a (version 1) of position 2 created at position 1 instead of 2, but",
+                "[\"a\",2,\"\",1,2] | a (mod_revision=2, version=1, lease=0); expected a (mod_revision=2, version=1, lease=7)",
+                "[\"a\",2,\"\",1,2,8] | version=1, lease=8); expected a (mod_revision=2, version=1, lease=7)",
+                "[\"a\",2,\"\",1,1,7] | create_revision=1); expected a (mod_revision=2, version=1, create_revision=2)",
             })
     void namesTheFieldInWhichTwoValuesDiffer(String answered, String words) {
         CheckResult result = new Replay().check(Lines.history(keysOnly(answered)), Budget.ofDefaults());
@@ -363,7 +371,8 @@ class ReplayTest {
                         """), Budget.ofDefaults());
 
         assertThat(result.reason())
-                .contains("the log has [a = x (version 1) without its lease], but", "[a = x (version 1)]");
+                .isEqualTo("Torn write at revision 2: watches delivered PUT a=x (lease=0) for put a=x by process 0;"
+                        + " expected PUT a=x (lease=7)");
     }
 
     @Test
@@ -374,10 +383,10 @@ class ReplayTest {
                         .check(Lines.history(history), Budget.ofDefaults())
                         .reason())
                 .contains(".….", ". (1000 characters)")
-                .hasSizeLessThan(250);
+                .hasSizeLessThan(300);
     }
 
-    /** A store that does not say which lease a key goes with has not said anything wrong. */
+    /** A store that does not report the lease of a key is not wrong about it. */
     @Test
     void takesALeaseThatWasNotToldForNoContradiction() {
         CheckResult result = new Replay().check(Lines.history(keysOnly("[\"a\",2,\"\",1,2,-1]")), Budget.ofDefaults());
@@ -398,15 +407,36 @@ class ReplayTest {
                 """.formatted(answered);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+           n2 | Replicas diverged at revision 4: n1 delivered PUT b=z, n2 delivered no event
+           n1 | Watches diverged at revision 4: n1 delivered PUT b=z, another watch on n1 delivered no event
+           """)
+    void namesTheNodesWhoseWatchesDiverge(String node, String message) {
+        History history = History.of(Lines.history(Row.MEMBERS_THAT_DISAGREE.history).operations().stream()
+                .map(op -> new Operation(
+                        op.index(),
+                        op.time(),
+                        op.process(),
+                        op.type(),
+                        op.f(),
+                        op.key(),
+                        op.value(),
+                        op.error(),
+                        op.process() == 8 ? node : "n1"))
+                .toList());
+
+        assertThat(new Replay().check(history, Budget.ofDefaults()).reason()).isEqualTo(message);
+    }
+
     @Test
     void showsWhoMadeTheChangesThatMatter() {
         CheckResult result = new Replay()
-                .check(Lines.history(Row.READ_WITH_A_VALUE_OF_ANOTHER_POSITION.history), Budget.ofDefaults());
+                .check(Lines.history(Row.READ_WITH_A_VALUE_OF_ANOTHER_REVISION.history), Budget.ofDefaults());
 
         assertThat(result.reason())
-                .isEqualTo(
-                        "get a, answered at position 3: it was answered a = x (version 1) of position 2, but there was"
-                                + " a = y (version 2) of position 3");
+                .isEqualTo("Wrong response at revision 3: get a by process 1 returned a=x (mod_revision=2, version=1);"
+                        + " expected a=y (mod_revision=3, version=2)");
         assertThat(result.evidence().get(0).operations())
                 .extracting(Operation::value)
                 .contains(Map.of("key", "a", "value", "y", "previous", true));

@@ -29,9 +29,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A store in memory with one mistake of its own, or none. It is written apart from the checker's idea of a store, and as simply as possible. */
+/** An in-memory store with at most one seeded bug. It is deliberately simple and independent of the checker's model. */
 final class SimulatedStore {
-    /** What it does wrongly, now and then, and what the checker must call that. */
+    /** A bug that triggers at random, and the anomalies that the checker may report for it. */
     enum Mistake {
         NONE(),
         STALE_READ("stale-read"),
@@ -82,7 +82,7 @@ final class SimulatedStore {
         return position;
     }
 
-    /** Up to where history may be forgotten; this store remembers it all the same. */
+    /** Returns the compaction revision. This store keeps its whole history regardless. */
     long compacted() {
         return compacted;
     }
@@ -91,7 +91,7 @@ final class SimulatedStore {
         return mistake == one && random.nextInt(5) == 0;
     }
 
-    /** Answers, or null when a waiting lock is not free yet. */
+    /** Returns the response, or null if the request is waiting for a lock. */
     @Nullable StoreAnswer answer(StoreRequest request) {
         if (request instanceof Changes changes) {
             return told(changes);
@@ -171,7 +171,7 @@ final class SimulatedStore {
         return answer;
     }
 
-    /** Deletes at one position what satisfies the predicate, when there is something. */
+    /** Deletes all matching keys in one revision. Does nothing if no key matches. */
     void change(Predicate<Entry> gone) {
         TreeMap<String, Entry> after = new TreeMap<>(state);
         List<Entry> changes = state.values().stream()
@@ -210,8 +210,8 @@ final class SimulatedStore {
                     put.lease());
             on.put(put.key(), written);
             changes.add(written);
-            Entry told = errs(Mistake.TELLS_WRONG_PREVIOUS_VALUE) ? written : old;
-            return new Written(next, put.previous() ? told : null);
+            Entry prevKv = errs(Mistake.TELLS_WRONG_PREVIOUS_VALUE) ? written : old;
+            return new Written(next, put.previous() ? prevKv : null);
         }
         if (request instanceof Delete delete) {
             List<Entry> old = on.values().stream()
@@ -300,7 +300,7 @@ final class SimulatedStore {
         }
         Entry own = state.get(acquire.key());
         if (own == null) {
-            return null; // its key was lost by mistake
+            return null; // A seeded bug lost the key.
         }
         boolean first = state.subMap(acquire.name() + "/", acquire.name() + "0").values().stream()
                 .noneMatch(entry -> entry.created() < own.created());

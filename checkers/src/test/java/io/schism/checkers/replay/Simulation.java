@@ -25,7 +25,9 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/** Clients of a {@link SimulatedStore}, one step at a time in an order drawn by the seed: requests overlap, some are never answered. */
+/**
+ * Runs clients against a {@link SimulatedStore} in a seeded random interleaving. Requests overlap, and some time out.
+ */
 final class Simulation {
     private static final int CLIENTS = 6;
 
@@ -38,7 +40,7 @@ final class Simulation {
     private int processes = CLIENTS;
     private int values;
 
-    /** One client: idle, waiting for the store, or waiting for the answer to arrive. */
+    /** A client, which is idle, waiting for the store, or waiting for its response to arrive. */
     private static final class Client {
         int process;
 
@@ -67,12 +69,12 @@ final class Simulation {
         }
     }
 
-    /** A history of about so many steps, with all changes told at the end. */
+    /** Returns a history of about this many steps. It ends with a watch that delivers all events. */
     static History run(Mistake mistake, long seed, int steps) {
         return run(new Simulation(mistake, seed, false), steps);
     }
 
-    /** The same with plain puts and gets of single keys alone. */
+    /** Returns a history like {@link #run} that has only puts and gets of single keys. */
     static History ofRegisters(Mistake mistake, long seed, int steps) {
         return run(new Simulation(mistake, seed, true), steps);
     }
@@ -107,7 +109,7 @@ final class Simulation {
         return random.nextInt(4) == 0 ? new Changes(store.compacted(), true) : new Changes(client.next, false);
     }
 
-    /** The client never hears what became of its request, which may take effect at once, later or never. */
+    /** Times out the client's request, which may or may not be applied. */
     private void giveUp(Client client) {
         record(client, Operation.Type.INFO, client.request.json());
         if (random.nextBoolean() && !(client.request instanceof Acquire)) {
@@ -169,7 +171,7 @@ final class Simulation {
                 client.request.f(),
                 null,
                 value,
-                type == Operation.Type.OK || type == Operation.Type.INVOKE ? null : "no answer"));
+                type == Operation.Type.OK || type == Operation.Type.INVOKE ? null : "timeout"));
     }
 
     private StoreRequest drawn(Client client) {
@@ -225,7 +227,7 @@ final class Simulation {
         return new Txn(comparisons, steps(client, depth, free), random.nextBoolean() ? List.of() : List.of(get0()));
     }
 
-    /** No key is written twice in a transaction: etcd refuses that. */
+    /** Returns random steps that write each key at most once, because etcd rejects duplicate keys in a transaction. */
     private List<StoreRequest> steps(Client client, int depth, List<String> free) {
         List<StoreRequest> steps = new ArrayList<>();
         for (int i = 1 + random.nextInt(3); i > 0 && !free.isEmpty(); i--) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The evidence of a violation holds the operations that a reader needs to verify it. */
 class WitnessesTest {
-    private static final Pattern REVISION = Pattern.compile("(?:position|revision) (\\d+)");
+    private static final Pattern REVISION = Pattern.compile("revision[ =](\\d+)");
 
     private static Evidence evidence(String history) {
         return new Replay()

@@ -39,20 +39,20 @@ class ReplicaConsistencyTest {
         assertThat(result.parts())
                 .extracting(CheckResult::checker)
                 .containsExactly("terms", "leaders", "applied", "state-hashes");
-        assertThat(result.reason()).contains("all 3 nodes hold the same copy at position 100");
+        assertThat(result.reason()).contains("3 nodes with the same state hash at revision 100");
     }
 
     @Test
-    void convictsATermThatGoesBack() {
+    void detectsATermThatGoesBack() {
         healthy();
         standing("n2", 2, "n1");
         standing("n2", 2, "n1");
 
-        assertConvicted("term-went-back", "n2 was in term 3 and later in term 2");
+        assertViolation("term-went-back", "Term decreased: n2 reported term 2, but had already reported term 3");
     }
 
     @Test
-    void doesNotHoldANodeToATermThatItMayNotHaveWrittenDown() {
+    void allowsLossOfTermThatMayNotBePersisted() {
         healthy();
         standing("n2", 9, null);
         standing("n2", 3, "n1");
@@ -68,17 +68,17 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void holdsANodeToItsTermThroughAKill() {
+    void detectsTermLostInKill() {
         healthy();
         fault("kill", "begun", "n2");
         fault("kill", "healed", "n2");
         standing("n2", 1, null);
 
-        assertConvicted("term-went-back", "n2 was in term 3 and later in term 1");
+        assertViolation("term-went-back", "Term decreased: n2 reported term 1, but had already reported term 3");
     }
 
     @Test
-    void aNodeMayForgetAsSoonAsItIsBeingWiped() {
+    void allowsTermLossFromStartOfWipe() {
         healthy();
         long since = now;
         standing("n1", 0, null);
@@ -92,7 +92,7 @@ class ReplicaConsistencyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"wipe", "membership", "damage"})
-    void letsANodeThatWasReplacedBeginAnew(String family) {
+    void allowsReplacedNodeToResetItsTerm(String family) {
         healthy();
         fault(family, "begun", "n2");
         fault(family, "healed", "n2");
@@ -103,24 +103,25 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void convictsAChangedVote() {
+    void detectsAChangedVote() {
         healthy();
         standing("n2", 3, "n3");
 
-        assertConvicted("vote-changed", "n2 voted for n1 in term 3 and later for n3");
+        assertViolation(
+                "vote-changed", "Vote changed in term 3: n2 reported a vote for n3, but had already voted for n1");
     }
 
     @Test
-    void convictsTwoLeadersOfOneTermHoweverFarApartTheyWereSeen() {
+    void detectsTwoLeadersOfOneTermHoweverFarApartTheyWereSeen() {
         healthy();
         leading("n1", 4);
         leading("n2", 4);
 
-        assertConvicted("two-leaders", "term 4 has two leaders, n1 and n2");
+        assertViolation("two-leaders", "Two leaders in term 4: n1 and n2");
     }
 
     @Test
-    void takesTwoLeadersOfTwoTermsForNothing() {
+    void allowsLeadersOfDifferentTerms() {
         healthy();
         leading("n1", 4);
         leading("n2", 5);
@@ -130,7 +131,7 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void doesNotBelieveATermAndARoleThatWereReadApart() {
+    void ignoresTermAndRoleNotReadAtomically() {
         healthy();
         leading("n1", 4);
         told.add(new Standing("n2", occasion(), false, true, 4, null, "n2", 100, 100));
@@ -139,22 +140,24 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void convictsWhatIsAppliedBeforeItIsCommitted() {
+    void detectsEntryAppliedBeforeCommit() {
         healthy();
         indices("n3", 100, 105);
         indices("n3", 100, 105);
         indices("n3", 101, 105);
 
-        assertConvicted("applied-before-committed", "n3 had applied index 105 and knew only index 100");
+        assertViolation(
+                "applied-before-committed",
+                "Applied before committed: n3 reported applied index 105, but later only commit index 100");
     }
 
     @Test
-    void doesNotTakeARaceOfTwoReadsForARule() {
+    void allowsRaceBetweenCommitAndAppliedReads() {
         healthy();
         indices("n3", 100, 105);
         indices("n3", 107, 107);
         indices("n3", 107, 110);
-        // started anew: it knows less and has applied less
+        // After a restart, both the commit index and the applied index are lower.
         indices("n3", 90, 90);
         indices("n3", 110, 110);
 
@@ -162,25 +165,26 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void convictsCopiesThatDiffer() {
+    void detectsDifferentStateHashes() {
         healthy();
         copy("n1", 120, 0, 7);
         copy("n2", 120, 0, 8);
         copy("n3", 120, 0, 7);
 
-        assertConvicted("unequal-copies", "at position 120 the copies differ: n1, n3 against n2");
+        assertViolation("unequal-copies", "Replicas diverged at revision 120: the state hashes differ, n1, n3 vs. n2");
     }
 
     @Test
-    void convictsACopyThatChangedWithoutAnotherEntry() {
+    void detectsStateHashThatChangesAtSameRevision() {
         told.add(new Copy("n2", new Occasion(++now, ++now, false), 100, 0, 41));
         healthy();
 
-        assertConvicted("unequal-copies", "at position 100 the copies differ: n1, n2, n3 against n2");
+        assertViolation(
+                "unequal-copies", "Replicas diverged at revision 100: the state hashes differ, n1, n2, n3 vs. n2");
     }
 
     @Test
-    void takesADigestAfterTheRunAlsoForAPositionThatWasSampledBefore() {
+    void acceptsFinalHashAtPreviouslySampledRevision() {
         told.add(new Copy("n2", new Occasion(++now, ++now, false), 100, 0, -42));
         healthy();
 
@@ -188,7 +192,7 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void comparesOnlyDigestsOfOnePositionAndOneBase() {
+    void comparesOnlyHashesWithSameRevisionAndBase() {
         healthy();
         copy("n1", 120, 0, 7);
         copy("n2", 121, 0, 8);
@@ -198,19 +202,19 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void convictsANodeThatSkippedAChange() {
+    void detectsANodeThatSkippedAChange() {
         healthyButBehind("n2");
         place("n1", 2310, 1174);
         place("n2", 2310, 1173);
         place("n3", 2310, 1174);
 
-        assertConvicted(
+        assertViolation(
                 "unequal-copies",
-                "after the same log entry (index 2310) the copies differ: n1, n3 at position 1174 but n2 at position 1173");
+                "Replicas diverged at applied index 2310: revision 1174 on n1, n3 but revision 1173 on n2");
     }
 
     @Test
-    void doesNotConvictANodeThatLags() {
+    void reportsUnknownWhenNodeLags() {
         healthyButBehind("n2");
         place("n1", 2310, 1174);
         place("n2", 2309, 1173);
@@ -221,11 +225,11 @@ class ReplicaConsistencyTest {
         CheckResult result = result();
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).startsWith("no digest after the run from n2");
+        assertThat(result.reason()).startsWith("no state hash after the run from n2");
     }
 
     @Test
-    void isUnknownWhenANodeGaveNoDigestAfterTheRun() {
+    void isUnknownWhenFinalHashIsMissing() {
         for (String node : List.of("n1", "n2", "n3")) {
             standing(node, 3, "n1");
         }
@@ -237,11 +241,11 @@ class ReplicaConsistencyTest {
         CheckResult result = result();
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).isEqualTo("no digest after the run from n3 (n3: UNAVAILABLE: io exception)");
+        assertThat(result.reason()).isEqualTo("no state hash after the run from n3 (n3: UNAVAILABLE: io exception)");
     }
 
     @Test
-    void comparesWhatIsAtRestAtAPositionThatWasAskedForBefore() {
+    void comparesFinalHashesWithEarlierSamples() {
         for (String node : List.of("n1", "n2", "n3")) {
             told.add(new Copy(node, new Occasion(++now, ++now, false), 100, 0, -42));
         }
@@ -250,11 +254,12 @@ class ReplicaConsistencyTest {
 
         told.add(new Copy("n2", new Occasion(++now, ++now, false), 100, 0, 7));
 
-        assertConvicted("unequal-copies", "at position 100 the copies differ: n1, n2, n3 against n2");
+        assertViolation(
+                "unequal-copies", "Replicas diverged at revision 100: the state hashes differ, n1, n2, n3 vs. n2");
     }
 
     @Test
-    void asksNoMoreOfAClusterOfOne() {
+    void passesSingleNodeCluster() {
         leading("n1", 3);
         copy("n1", 100, 0, 1);
 
@@ -270,24 +275,23 @@ class ReplicaConsistencyTest {
         leading("n1", 3);
 
         assertThat(result().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result().reason()).isEqualTo("no node was asked for its copy after the run");
+        assertThat(result().reason()).isEqualTo("no state hash was collected after the run");
     }
 
     @Test
-    void isUnknownWhenNothingWasAsked() {
+    void isUnknownWithoutObservations() {
         assertThat(result().verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 
     @Test
-    void leavesOutTheTermsOfNodesThatDoNotTellThem() {
+    void skipsTermsOfNodesThatDoNotReportThem() {
         healthy();
         told.removeIf(
                 each -> each instanceof Standing standing && standing.node().equals("n2"));
         told.add(new Standing("n2", occasion(), false, false, 3, null, "n1", 100, 100));
 
         assertThat(result().verdict()).as(result().reason()).isEqualTo(Verdict.VALID);
-        assertThat(result().reason())
-                .contains("left out: n2 never said in one answer which term it is in and whether it leads");
+        assertThat(result().reason()).contains("not checked: n2 never reported term and leadership atomically");
 
         told.removeIf(each -> each instanceof Standing);
         for (String node : List.of("n1", "n2", "n3")) {
@@ -295,11 +299,11 @@ class ReplicaConsistencyTest {
         }
 
         assertThat(result().verdict()).as(result().reason()).isEqualTo(Verdict.VALID);
-        assertThat(result().reason()).contains("left out: none of n1, n2, n3 ever said");
+        assertThat(result().reason()).contains("not checked: none of n1, n2, n3 ever reported");
     }
 
     @Test
-    void judgesNothingButTheCopiesOfNodesThatTellNothingElse() {
+    void checksOnlyHashesWhenNodesReportNothingElse() {
         healthy();
         told.removeIf(each -> each instanceof Standing);
         for (String node : List.of("n1", "n2", "n3")) {
@@ -311,7 +315,7 @@ class ReplicaConsistencyTest {
 
         copy("n2", 100, 0, 8);
 
-        assertConvicted("unequal-copies", "at position 100 the copies differ");
+        assertViolation("unequal-copies", "Replicas diverged at revision 100");
     }
 
     @Test
@@ -331,7 +335,7 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void convictsTheSameClusterWhenNothingWasRestored() {
+    void detectsReusedTermsWithoutRestore() {
         healthy();
         restoredCluster();
 
@@ -340,7 +344,7 @@ class ReplicaConsistencyTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void convictsTwoLeadersOnEitherSideOfARestore(boolean before) {
+    void detectsTwoLeadersOnEitherSideOfARestore(boolean before) {
         healthy();
         if (before) {
             leading("n3", 3);
@@ -355,7 +359,7 @@ class ReplicaConsistencyTest {
     }
 
     @Test
-    void leavesOutWhatIsSaidDuringARestore() {
+    void ignoresObservationsDuringRestore() {
         healthy();
         fault("restore", "begun", "n1", "n2", "n3");
         leading("n1", 4);
@@ -373,7 +377,7 @@ class ReplicaConsistencyTest {
         fault("restore", "healed", "n1", "n2", "n3");
     }
 
-    /** Uses the terms and positions of {@link #healthy} again, with another leader and other data. */
+    /** Reuses the terms and revisions of {@link #healthy}, with a different leader and different data. */
     private void restoredCluster() {
         standing("n1", 1, null);
         for (int i = 0; i < 2; i++) {
@@ -407,7 +411,7 @@ class ReplicaConsistencyTest {
     private void healthyButBehind(String behind) {
         healthy();
         told.removeIf(each -> each instanceof Copy copy && copy.node().equals(behind));
-        told.add(new Silence(behind, occasion(), Question.COPY, "it has come to position 1173 only"));
+        told.add(new Silence(behind, occasion(), Question.COPY, "it only reached revision 1173"));
     }
 
     private void place(String node, long applied, long position) {
@@ -444,7 +448,7 @@ class ReplicaConsistencyTest {
         return new ReplicaConsistency(told).check(History.of(faults), Budget.ofDefaults());
     }
 
-    private void assertConvicted(String title, String contradiction) {
+    private void assertViolation(String title, String contradiction) {
         CheckResult result = result();
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(result.reason()).startsWith(contradiction);

@@ -23,44 +23,46 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What is said of orders that are not whole is true of all that was placed, settled and inspected. */
+/** Verifies every violation message of {@link Saga} independently against a random history. */
 class ClaimsTest {
-    private static final String FOUND = "process (\\d+) found order (\\d+) with steps (\\[.*])";
+    private static final String FOUND =
+            "process (\\d+) found order (\\d+) with (none|steps? [\\d, ]+) of 3(?: steps)? applied";
 
     private static final Claims CLAIMS = new Claims()
             .add(
-                    "process (\\d+) began order (\\d+), which was gone after that",
+                    "Lost order: process (\\d+) started order (\\d+), but it no longer existed",
                     (history, said) -> history.ok("place").stream()
                             .anyMatch(call -> call.begun().process() == Long.parseLong(said.group(1))
                                     && order(call) == Long.parseLong(said.group(2))
                                     && ended(call, "gone")))
             .add(
-                    FOUND,
-                    (history, said) -> said.group(3).contains("false, true")
+                    "Steps out of order: " + FOUND,
+                    (history, said) -> steps(said).contains("false, true")
                             && shown(history, said).findAny().isPresent())
             .add(
-                    FOUND + " after it was settled",
-                    (history, said) -> said.group(3).contains("true")
-                            && said.group(3).contains("false")
+                    "Incomplete saga: " + FOUND + ", after the order was settled",
+                    (history, said) -> steps(said).contains("true")
+                            && steps(said).contains("false")
                             && found(
                                     history,
                                     said,
                                     call -> call.begun().f().equals("settle") && call.ok() && settles(call, said)))
             .add(
-                    FOUND + " after it was placed as a whole",
-                    (history, said) -> said.group(3).contains("false")
+                    "Missing step: " + FOUND + ", after the order was acknowledged as complete",
+                    (history, said) -> steps(said).contains("false")
                             && found(history, said, call -> order(call) == order(said) && ended(call, "whole")))
             .add(
-                    FOUND + " after it (was undone|had been gone)",
-                    (history, said) -> said.group(3).contains("true")
+                    "Missing compensation: " + FOUND + ", after the order (was compensated|had vanished)",
+                    (history, said) -> steps(said).contains("true")
                             && found(
                                     history,
                                     said,
                                     call -> order(call) == order(said)
-                                            && ended(call, said.group(4).equals("was undone") ? "undone" : "gone")))
+                                            && ended(
+                                                    call, said.group(4).equals("was compensated") ? "undone" : "gone")))
             .add(
-                    FOUND + " after its placing had failed",
-                    (history, said) -> said.group(3).contains("true")
+                    "Missing compensation: " + FOUND + ", after the order had failed",
+                    (history, said) -> steps(said).contains("true")
                             && found(history, said, call -> order(call) == order(said) && call.failed()));
 
     @Test
@@ -72,7 +74,7 @@ class ClaimsTest {
             for (Evidence evidence :
                     new Saga().check(history, Budget.ofDefaults()).evidence()) {
                 CLAIMS.demand(history, evidence.contradiction());
-                kinds.add(evidence.contradiction().replaceAll("\\d+|\\[.*]", ""));
+                kinds.add(evidence.contradiction().replaceAll("\\d+|with .* applied", ""));
             }
         }
         assertThat(kinds).hasSize(7);
@@ -82,7 +84,12 @@ class ClaimsTest {
         return Long.parseLong(said.group(2));
     }
 
-    /** The order that a call placed, or -1. */
+    /** Returns the steps that a message names, formatted as in the history: {@code [true, false, true]}. */
+    private static String steps(Matcher said) {
+        return Stream.of("1", "2", "3").map(said.group(3)::contains).toList().toString();
+    }
+
+    /** Returns the order that a call placed, or -1. */
     private static long order(Call call) {
         return call.begun().f().equals("place")
                 ? (Long) ((Map<?, ?>) call.begun().value()).get("order")
@@ -98,22 +105,22 @@ class ClaimsTest {
         return (Long) range.get("from") <= order(said) && order(said) < (Long) range.get("to");
     }
 
-    /** The inspections that show the order as said. */
+    /** Returns the inspections that show the order as the message describes it. */
     private static Stream<Call> shown(Facts history, Matcher said) {
         return history.ok("inspect").stream()
                 .filter(call -> call.begun().process() == Long.parseLong(said.group(1)))
                 .filter(call -> String.valueOf(call.answer()).contains("order=" + order(said) + ",")
-                        && String.valueOf(call.answer()).contains("steps=" + said.group(3)));
+                        && String.valueOf(call.answer()).contains("steps=" + steps(said)));
     }
 
-    /** Whether one of them began after such a call had ended. */
+    /** Returns whether such an inspection was invoked after a matching call had completed. */
     private static boolean found(Facts history, Matcher said, Predicate<Call> before) {
         return shown(history, said)
                 .anyMatch(call -> history.calls().stream()
                         .anyMatch(earlier -> earlier.end() < call.begin() && before.test(earlier)));
     }
 
-    /** Orders of three steps, of which an inspection shows anything at all. */
+    /** Returns a history of three-step orders whose inspections return random steps. */
     private static History history(RandomGenerator random) {
         List<Operation> operations = new ArrayList<>();
         for (long order = 0; order < 4; order++) {

@@ -76,7 +76,8 @@ class ClaimsTest {
                     (history, said) -> saw(history, by(said, 1), said.group(2), said.group(3))
                             && saw(history, by(said, 4), said.group(3), said.group(2)))
             .add(
-                    "process (\\d+) saw (\\S+) after process (\\d+) had already seen (\\S+)",
+                    "Non-monotonic read: \\S+ by process (\\d+) returned (\\S+)(?: at \\S+ s)?,"
+                            + " but \\S+ by process (\\d+) had already returned (\\S+)(?: at \\S+ s)?",
                     (history, said) -> history.calls().stream()
                             .filter(by(said, 3))
                             .filter(call -> String.valueOf(call.answer()).equals(said.group(4)))
@@ -86,24 +87,26 @@ class ClaimsTest {
                                             && number(said, 2) < number(said, 4)
                                             && String.valueOf(low.answer()).equals(said.group(2)))))
             .add(
-                    "process (\\d+) acquired the lock while process (\\d+), which had acquired it before, still held it",
+                    "Lock held twice: process (\\d+) acquired the lock(?: at \\S+ s)?, while process (\\d+) still held it",
                     ClaimsTest::shared)
             .add(
-                    "process (\\d+) was let in with token (\\d+) after token (\\d+) was accepted from process (\\d+)",
+                    "Stale fencing token accepted: process (\\d+) used token (\\d+)(?: at \\S+ s)?,"
+                            + " but process (\\d+) had already used token (\\d+)(?: at \\S+ s)?",
                     (history, said) -> history.calls().stream()
-                            .filter(by(said, 4).and(call -> token(call) == number(said, 3)))
+                            .filter(by(said, 3).and(call -> token(call) == number(said, 4)))
                             .anyMatch(high -> history.calls().stream()
                                     .filter(by(said, 1).and(call -> token(call) == number(said, 2)))
-                                    .anyMatch(low -> low.begin() > high.end() && number(said, 2) < number(said, 3))))
+                                    .anyMatch(low -> low.begin() > high.end() && number(said, 2) < number(said, 4))))
             .add(
-                    "term (\\d+) has two leaders, (\\S+) and (\\S+)",
+                    "Two leaders in term (\\d+): (\\S+) and (\\S+)",
                     (history, said) -> Stream.of(2, 3)
                             .allMatch(leader -> history.ok("look").stream()
                                     .map(call -> (Map<?, ?>) Objects.requireNonNull(call.answer()))
                                     .anyMatch(seen -> seen.get("term").equals(number(said, 1))
                                             && seen.get("leader").equals(said.group(leader)))))
             .add(
-                    "process (\\d+) did not find the key, whose lease had at least (\\d+) ms to live",
+                    "Lease expired early: read by process (\\d+) did not find the key(?: at \\S+ s)?,"
+                            + " with at least (\\d+) ms of the TTL left",
                     (history, said) -> history.ok("read").stream()
                             .filter(by(said, 1).and(read -> Boolean.FALSE.equals(read.answer())))
                             .anyMatch(read -> renewals(history)
@@ -112,7 +115,8 @@ class ClaimsTest {
                                             (call.begun().time() - read.ended().time()) / MILLI + 20
                                                     >= number(said, 2))))
             .add(
-                    "process (\\d+) found the key, whose lease had run out at least (\\d+) ms before it looked",
+                    "Lease expired late: read by process (\\d+) still found the key(?: at \\S+ s)?,"
+                            + " at least (\\d+) ms after the lease had ended",
                     (history, said) -> history.ok("read").stream()
                             .filter(by(said, 1).and(read -> Boolean.TRUE.equals(read.answer())))
                             .anyMatch(read -> renewals(history)

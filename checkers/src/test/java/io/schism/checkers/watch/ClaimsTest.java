@@ -20,20 +20,19 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What is said of a broken watch is true of all that every watch was told. */
+/** Verifies every violation message of {@link Watch} independently against the history of a buggy watch. */
 class ClaimsTest {
     private static final int SEEDS = 50;
-    private static final String WATCH = "the watch of process (\\d+) ";
-    private static final String EVENT = "((?:put of .+? to|delete of) \\S+ at revision \\d+)";
+    private static final String WATCH = ": a watch by process (\\d+) ";
+    private static final String EVENT = "((?:PUT \\S+?=.+?|DELETE \\S+) at revision \\d+)";
 
     private static final Claims CLAIMS = new Claims()
             .add(
-                    WATCH + "asked for keys that begin with '(.*)' and was told of the " + EVENT,
+                    "Unrequested event" + WATCH + "requested prefix '(.*)' but delivered " + EVENT,
                     (history, said) -> said.group(2).equals(asked(history, said).get("key"))
                             && told(history, said, 3)
-                            && !said.group(3)
-                                    .contains((said.group(3).startsWith("put") ? "to " : "of ") + said.group(2)))
-            .add(WATCH + "was told of the " + EVENT + " after it had been told of revision (\\d+)", (history, said) -> {
+                            && !said.group(3).split(" ")[1].startsWith(said.group(2)))
+            .add("Events out of order" + WATCH + "delivered " + EVENT + " after revision (\\d+)", (history, said) -> {
                 List<Map<?, ?>> events = events(asked(history, said));
                 return events.stream()
                         .filter(event -> words(event).equals(said.group(2)))
@@ -42,20 +41,21 @@ class ClaimsTest {
                                         revision(earlier) == number(said, 3) && revision(earlier) > revision(event)));
             })
             .add(
-                    WATCH + "was told twice of the " + EVENT,
+                    "Duplicate event" + WATCH + "delivered " + EVENT + " twice",
                     (history, said) -> events(asked(history, said)).stream()
                                     .filter(event -> words(event).equals(said.group(2)))
                                     .count()
                             > 1)
             .add(
-                    WATCH + "was told of revision (\\d+) in two parts",
+                    "Split revision" + WATCH + "delivered revision (\\d+) in two responses",
                     (history, said) -> responses(asked(history, said))
                                     .filter(response -> events(response).stream()
                                             .anyMatch(event -> revision(event) == number(said, 2)))
                                     .count()
                             > 1)
             .add(
-                    WATCH + "was told of the " + EVENT + " after it had been told that all up to (\\d+) was delivered",
+                    "Wrong progress notification" + WATCH + "delivered " + EVENT
+                            + " after a progress notification for revision (\\d+)",
                     (history, said) -> {
                         List<Map<?, ?>> responses =
                                 responses(asked(history, said)).toList();
@@ -66,7 +66,8 @@ class ClaimsTest {
                                         words(event).equals(said.group(2)) && revision(event) <= number(said, 3));
                     })
             .add(
-                    WATCH + "was told that all up to (\\d+) was delivered when it was at (\\d+) already",
+                    "Wrong progress notification" + WATCH
+                            + "delivered a progress notification for revision (\\d+) after revision (\\d+)",
                     (history, said) -> {
                         List<Map<?, ?>> responses =
                                 responses(asked(history, said)).toList();
@@ -76,14 +77,17 @@ class ClaimsTest {
                                                 || events(response).stream()
                                                         .anyMatch(event -> revision(event) == number(said, 3)));
                     })
-            .add(WATCH + "asked from revision (\\d+) on and was first told of the " + EVENT, (history, said) -> {
-                Map<?, ?> first = events(asked(history, said)).get(0);
-                return asked(history, said).get("from").equals(number(said, 2))
-                        && words(first).equals(said.group(3))
-                        && revision(first) < number(said, 2);
-            })
             .add(
-                    WATCH + "asked from revision (\\d+) on and was first told of revision (\\d+), not of the " + EVENT,
+                    "Wrong start revision" + WATCH + "requested start_revision=(\\d+) but began with " + EVENT,
+                    (history, said) -> {
+                        Map<?, ?> first = events(asked(history, said)).get(0);
+                        return asked(history, said).get("from").equals(number(said, 2))
+                                && words(first).equals(said.group(3))
+                                && revision(first) < number(said, 2);
+                    })
+            .add(
+                    "Wrong start revision" + WATCH
+                            + "requested start_revision=(\\d+) but began at revision (\\d+), skipping " + EVENT,
                     (history, said) -> asked(history, said).get("from").equals(number(said, 2))
                             && revision(events(asked(history, said)).get(0)) == number(said, 3)
                             && everywhere(history)
@@ -91,29 +95,30 @@ class ClaimsTest {
                                             && revision(event) >= number(said, 2)
                                             && revision(event) < number(said, 3)))
             .add(
-                    WATCH + "was told that the " + EVENT
-                            + " (created|did not create) the key, (?:but it deleted it|which held (.+) before|which was not there before)",
+                    "Wrong IsCreate" + WATCH + "delivered " + EVENT
+                            + " with IsCreate=(true|false), but (?:a delete cannot create a key"
+                            + "|the key already had the value (.+)|the key did not exist before)",
                     (history, said) -> events(asked(history, said)).stream()
                             .filter(event -> words(event).equals(said.group(2)))
                             .filter(event ->
-                                    event.get("create").equals(said.group(3).equals("created")))
+                                    event.get("create").equals(said.group(3).equals("true")))
                             .anyMatch(event -> "delete".equals(event.get("type"))
                                     || held(history, event).anyMatch(value -> Objects.equals(value, said.group(4)))))
             .add(
-                    WATCH + "was told that the " + EVENT
-                            + " (created|did not create) the key, and that this is version (\\d+) of it",
+                    "Wrong IsCreate" + WATCH + "delivered " + EVENT
+                            + " with IsCreate=(true|false), but the event has version=(\\d+)",
                     (history, said) -> events(asked(history, said)).stream()
                             .filter(event -> words(event).equals(said.group(2)))
                             .anyMatch(event ->
-                                    event.get("create").equals(said.group(3).equals("created"))
+                                    event.get("create").equals(said.group(3).equals("true"))
                                             && event.get("version").equals(number(said, 4))
                                             && event.get("create").equals(number(said, 4) != 1)))
             .add(
-                    WATCH + "was told of the " + EVENT + ", version (\\d+), right after the " + EVENT
-                            + "(?:, version (\\d+))?",
+                    "Unreliable watch" + WATCH + "delivered " + EVENT + " \\(version=(\\d+)\\) directly after " + EVENT
+                            + "(?: \\(version=(\\d+)\\))?",
                     (history, said) -> {
                         List<String> told = events(asked(history, said)).stream()
-                                .filter(event -> said.group(2).contains(" " + event.get("key") + " at "))
+                                .filter(event -> said.group(2).split("[ =]")[1].equals(event.get("key")))
                                 .map(event -> words(event) + " " + event.get("version"))
                                 .toList();
                         int later = told.indexOf(said.group(2) + " " + said.group(3));
@@ -122,13 +127,13 @@ class ClaimsTest {
                                 && number(said, 3) != (said.group(5) == null ? 1 : number(said, 5) + 1);
                     })
             .add(
-                    WATCH + "was told of the " + EVENT + ", which elsewhere is the " + EVENT,
+                    "Unreliable watch" + WATCH + "delivered " + EVENT + ", but another response has " + EVENT,
                     (history, said) -> told(history, said, 2)
                             && !told(history, said, 3)
                             && everywhere(history)
                                     .anyMatch(event -> words(event).equals(said.group(3))))
             .add(
-                    WATCH + "was told of revisions (\\d+) to (\\d+) but not of the " + EVENT,
+                    "Unreliable watch" + WATCH + "covered revisions (\\d+) to (\\d+) but omitted " + EVENT,
                     (history, said) -> !told(history, said, 4)
                             && asked(history, said).get("from").equals(number(said, 2))
                             && everywhere(history)
@@ -138,34 +143,34 @@ class ClaimsTest {
                             && Stream.concat(events(asked(history, said)).stream(), responses(asked(history, said)))
                                     .anyMatch(each -> revision(each) == number(said, 3)))
             .add(
-                    WATCH + "was told that (.+) was the value before the " + EVENT
-                            + ", but (?:there was none|it was (.+))",
+                    "Wrong prev_kv" + WATCH + "delivered " + EVENT
+                            + " with prev_kv (.+); expected (?:no prev_kv|prev_kv (.+))",
                     (history, said) -> events(asked(history, said)).stream()
-                            .filter(event -> words(event).equals(said.group(3))
-                                    && said.group(2).equals(event.get("previous")))
+                            .filter(event -> words(event).equals(said.group(2))
+                                    && said.group(3).equals(event.get("previous")))
                             .anyMatch(event ->
                                     held(history, event).anyMatch(value -> Objects.equals(value, said.group(4)))));
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void sayWhatIsTrue(Bug bug) {
-        int said = 0;
+        int messages = 0;
         for (long seed = 0; seed < SEEDS; seed++) {
             History history = WatchSimulationTest.history(seed, bug);
             for (Evidence evidence :
                     new Watch().check(history, Budget.ofDefaults()).evidence()) {
                 CLAIMS.demand(history, evidence.contradiction());
-                said++;
+                messages++;
             }
         }
-        assertThat(said).isGreaterThanOrEqualTo(SEEDS);
+        assertThat(messages).isGreaterThanOrEqualTo(SEEDS);
     }
 
     private static long number(Matcher said, int group) {
         return Long.parseLong(said.group(group));
     }
 
-    /** What the watch of the process in the first group asked for and was told. */
+    /** Returns the request and responses of the watch whose process is in group 1. */
     private static Map<?, ?> asked(Facts history, Matcher said) {
         return watches(history, process -> process == number(said, 1))
                 .findFirst()
@@ -182,7 +187,7 @@ class ClaimsTest {
         return ((List<?>) watch.get("responses")).stream().map(response -> (Map<?, ?>) response);
     }
 
-    /** The events of a watch, or of one response. */
+    /** Returns the events of a watch or of one response. */
     private static List<Map<?, ?>> events(Map<?, ?> from) {
         List<Map<?, ?>> events = new ArrayList<>();
         if (from.containsKey("responses")) {
@@ -202,8 +207,10 @@ class ClaimsTest {
     }
 
     private static String words(Map<?, ?> event) {
-        String key = event.get("key") + " at revision " + event.get("revision");
-        return event.get("type").equals("delete") ? "delete of " + key : "put of " + event.get("value") + " to " + key;
+        String change = event.get("type").equals("delete")
+                ? "DELETE " + event.get("key")
+                : "PUT " + event.get("key") + "=" + event.get("value");
+        return change + " at revision " + event.get("revision");
     }
 
     private static boolean told(Facts history, Matcher said, int event) {
@@ -211,17 +218,17 @@ class ClaimsTest {
                 .anyMatch(each -> words(each).equals(said.group(event)));
     }
 
-    /** Behind which response it was promised that all up to this revision was told. */
+    /** Returns the index of the progress notification for a revision. */
     private static int promise(List<Map<?, ?>> responses, long revision) {
         for (int i = 0; i < responses.size(); i++) {
             if (Boolean.TRUE.equals(responses.get(i).get("progress")) && revision(responses.get(i)) == revision) {
                 return i;
             }
         }
-        throw new AssertionError("nobody promised all up to " + revision);
+        throw new AssertionError("no progress notification for revision " + revision);
     }
 
-    /** What the key held before the event, as every watch has it that was told of the change before; null when it was not there. */
+    /** Returns the key's value before the event, once per watch that delivered the previous change; null if absent. */
     private static Stream<@Nullable Object> held(Facts history, Map<?, ?> event) {
         List<Map<?, ?>> before = everywhere(history)
                 .filter(each -> each.get("key").equals(event.get("key")) && revision(each) < revision(event))

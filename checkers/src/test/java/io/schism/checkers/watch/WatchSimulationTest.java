@@ -19,21 +19,21 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A store with revisions, and watches of parts of it in random batches: sound ones are never convicted, broken ones are. */
+/** Seeded-bug test with simulated watches in random batches: correct watches are valid, and buggy ones are invalid. */
 class WatchSimulationTest {
     private static final int SEEDS = 200;
     private static final String[] KEYS = {"a", "ab", "b", "c"};
 
-    /** How a watch is broken. */
+    /** A seeded bug in a watch. */
     enum Bug {
         NONE((random, events) -> {}),
         DROPS((random, events) -> events.remove(1 + random.nextInt(events.size() - 2))),
         REPEATS((random, events) -> events.add(1, events.get(0))),
         REORDERS((random, events) -> events.add(0, events.remove(events.size() - 1))),
-        INVENTS((random, events) -> events.get(0).put("value", "nobody wrote this")),
+        INVENTS((random, events) -> events.get(0).put("value", "never written")),
         CREATES((random, events) -> events.get(2).merge("create", true, (was, now) -> !((Boolean) was))),
-        REMEMBERS_WRONGLY((random, events) -> events.get(2).put("previous", "nobody wrote this")),
-        /** No watch is told of one revision. */
+        REMEMBERS_WRONGLY((random, events) -> events.get(2).put("previous", "never written")),
+        /** All watches miss one revision. */
         FORGETS((random, events) -> {}),
         TELLS_OF_OTHER_KEYS((random, events) -> {}),
         BEGINS_TOO_EARLY((random, events) -> {}),
@@ -65,7 +65,7 @@ class WatchSimulationTest {
         log.removeIf(event -> bug == Bug.FORGETS && event.get("revision").equals(10L));
         List<Operation> operations = new ArrayList<>();
         for (int watcher = 0; watcher < 4; watcher++) {
-            // The first sees everything, so that whatever another one gets wrong can be told.
+            // The first watch delivers everything, so that any error of another watch is detectable.
             String key = watcher == 0 ? "" : KEYS[random.nextInt(KEYS.length)].substring(0, 1);
             long from = watcher == 0 ? 2 : random.nextLong(0, 10);
             boolean broken = watcher == 3;
@@ -96,7 +96,7 @@ class WatchSimulationTest {
         return new Operation(index, index, process, type, "watch", null, value, null);
     }
 
-    /** What happened: one or two keys change at each revision. */
+    /** Returns a random change log in which each revision changes one or two keys. */
     private static List<Map<String, @Nullable Object>> log(RandomGenerator random) {
         List<Map<String, @Nullable Object>> log = new ArrayList<>();
         Map<String, String> held = new HashMap<>();
@@ -127,7 +127,7 @@ class WatchSimulationTest {
         return log;
     }
 
-    /** Whole revisions together, and now and then a notification of progress. */
+    /** Groups events into responses of whole revisions, with occasional progress notifications. */
     private static List<Object> batches(RandomGenerator random, List<Map<String, @Nullable Object>> events, Bug bug) {
         List<Object> responses = new ArrayList<>();
         List<Object> batch = new ArrayList<>();

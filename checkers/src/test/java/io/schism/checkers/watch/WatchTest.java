@@ -17,9 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Events are written as {@code key=value@revision}, with {@code +} in front for one that says it created the key, {@code -} for one that
- * says it did not, {@code ~} for a delete ({@code ~key@revision}), and {@code <value} at the end for the value before. A batch is what stands between
- * bars; {@code !5} is a progress notification at revision 5.
+ * Events are written as {@code key=value@revision}. The prefix {@code +} means IsCreate=true, {@code -} means
+ * IsCreate=false, and {@code ~key@revision} is a delete. The suffix {@code <value} is the prev_kv. Bars separate
+ * responses, and {@code !5} is a progress notification at revision 5.
  */
 class WatchTest {
     private static String event(String text) {
@@ -82,7 +82,7 @@ class WatchTest {
                 .toList();
     }
 
-    /** One watch on all keys from revision 2 on, and a second one that saw everything. */
+    /** Checks a watch of all keys from revision 2 against a second watch that delivered every event. */
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             a=1@2 | b=2@3 | a=3@4 c=3@4                   ;
@@ -117,7 +117,7 @@ class WatchTest {
         assertThat(result.verdict()).isEqualTo(expected == null ? Verdict.VALID : Verdict.INVALID);
     }
 
-    /** Etcd issue 15271: after a partition a watch delivered what was older than what had been asked for. */
+    /** Reproduces etcd-io/etcd#15271: after a partition, a watch delivered events older than its start revision. */
     @Test
     void convictsAWatchThatTravelsBackInTime() {
         assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":7", "a=5@5 | a=7@7"))))
@@ -155,14 +155,14 @@ class WatchTest {
     void knowsWhatAKeyHeldOnlyWhereWatchesTellOfEveryRevisionInBetween() {
         String later = watch(1, "ok", "\"key\":\"a\",\"from\":7", "+a=2@7");
 
-        // Nobody watched revisions 3 to 6, where the key may have been deleted.
+        // No watch covers revisions 3 to 6, in which the key may have been deleted.
         assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2") + later)))
                 .isEmpty();
         assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2 | !6") + later)))
                 .containsExactly("is-create");
         assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2 | ~a@5 | !6") + later)))
                 .isEmpty();
-        // A watch of another key tells nothing of this one.
+        // A watch of another key does not cover this key.
         assertThat(broken(check(watch(0, "ok", "\"key\":\"a\",\"from\":2", "a=1@2")
                         + watch(3, "ok", "\"key\":\"b\",\"from\":2", "b=1@3 | !6")
                         + later)))
@@ -198,7 +198,7 @@ class WatchTest {
 
         assertThat(result.reason())
                 .startsWith(
-                        "the watch of process 4 was told of the put of \"3\" to a at revision 4 after it had been told of revision 5");
+                        "Events out of order: a watch by process 4 delivered PUT a=\"3\" at revision 4 after revision 5");
         Object value = result.evidence().get(0).operations().get(1).value();
         assertThat(((Map<?, ?>) Objects.requireNonNull(value)).get("responses"))
                 .asInstanceOf(InstanceOfAssertFactories.LIST)

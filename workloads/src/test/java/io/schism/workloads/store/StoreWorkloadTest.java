@@ -58,7 +58,7 @@ class StoreWorkloadTest {
                 Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.EVENTS_OF_ONE_KEY_LOST));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("a watch of k", "was told of no change");
+        assertThat(result.reason()).contains("Missed event", "a watch of k", "delivered no event");
     }
 
     @Test
@@ -67,7 +67,7 @@ class StoreWorkloadTest {
                 Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.PREVIOUS_VALUES_OLD));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("a watch of k", "without the previous value");
+        assertThat(result.reason()).contains("Missing prev_kv", "a watch of k", "without prev_kv");
     }
 
     @Test
@@ -91,7 +91,7 @@ class StoreWorkloadTest {
         CheckResult result = Rehearsal.judge(new StoreWorkload(), play(Set.of(), Bug.LEASES_NEVER_END));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("had renewed lease", "was still there");
+        assertThat(result.reason()).contains("Lease never expired", "still existed");
     }
 
     @Test

@@ -87,8 +87,7 @@ class DamagedCopyTest {
 
             assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
             assertThat(result.reason())
-                    .matches("after the same log entry \\(index \\d+\\) the copies differ: "
-                            + "n1, n2 at position 3 but n3 at position 2");
+                    .matches("Replicas diverged at applied index \\d+: " + "revision 3 on n1, n2 but revision 2 on n3");
         }
     }
 
@@ -145,7 +144,7 @@ class DamagedCopyTest {
 
     private static void assertConvicted(CheckResult result) {
         assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("the copies differ: n1, n2 against n3");
+        assertThat(result.reason()).contains("the state hashes differ, n1, n2 vs. n3");
     }
 
     private LocalEnvironment started(TestedSystem system) {
