@@ -58,7 +58,9 @@ class StoreWorkloadTest {
                 Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.EVENTS_OF_ONE_KEY_LOST));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("Missed event", "a watch of k", "delivered no event");
+        assertThat(result.reason())
+                .contains("Missed event", "delivered no event")
+                .containsPattern("a watch of \\[?k");
     }
 
     @Test
@@ -67,7 +69,9 @@ class StoreWorkloadTest {
                 Rehearsal.judge(new StoreWorkload(), play(Set.of(Extra.NARROW_FEEDS), Bug.PREVIOUS_VALUES_OLD));
 
         assertThat(result.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(result.reason()).contains("Missing prev_kv", "a watch of k", "without prev_kv");
+        assertThat(result.reason())
+                .contains("Missing prev_kv", "without prev_kv")
+                .containsPattern("a watch of \\[?k");
     }
 
     @Test
