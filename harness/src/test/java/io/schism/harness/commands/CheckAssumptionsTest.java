@@ -132,7 +132,7 @@ class CheckAssumptionsTest {
             write 1 -> 1; read nil -> "1" | --model register | 1 | invalid
             read nil -> 0; write 1 -> 1; read nil -> 1 | | 2 | valid with --initial '0'
             read nil -> {0 53, 1 40} | --model bank | 0 | give the expected total with --initial
-            read nil -> {0 53, 1 40} | --model bank --initial 100 | 1 | 93 instead of 100
+            read nil -> {0 53, 1 40} | --model bank --initial 100 | 1 | a total of 93, expected 100
             read nil -> {0 53, 1 47} | --model bank --initial 100 | 0 | valid
             read nil -> {0 103, 1 -3} | --model bank --initial 100 | 1 | negative-balance
             read nil -> {0 53, 1 40} | --initial true | 64 | must be the total
