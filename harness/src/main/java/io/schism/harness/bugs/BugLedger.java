@@ -45,7 +45,7 @@ public final class BugLedger {
             + " --fault-interval 8s --time-limit 40s" + WITHOUT_FAST_RENEWAL;
 
     private static final String PAUSED = ETCD + "--binary 3.7 --workload lease --fault-interval 5s --time-limit 40s"
-            + WITHOUT_FAST_RENEWAL + " --faults pause:";
+            + WITHOUT_FAST_RENEWAL + " --faults pause@";
 
     private static final String LATE_STATE =
             ETCD + "--binary 3.7 --workload lease --call-timeout 3s" + " --plan builtin:slow-db-fsync --time-limit 34s";

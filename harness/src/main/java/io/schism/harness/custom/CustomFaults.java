@@ -1,6 +1,7 @@
 package io.schism.harness.custom;
 
 import io.schism.nemesis.catalog.FaultCatalog;
+import io.schism.nemesis.schedule.FaultLabel;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -114,7 +115,7 @@ final class CustomFaults {
         return FaultCatalog.standard().family("partition").variants().stream()
                 .map(variant -> variant.name())
                 .filter(shape -> !shape.contains("client"))
-                .map("partition:"::concat)
+                .map(shape -> FaultLabel.of("partition", shape))
                 .toList();
     }
 }
