@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>systems</artifactId>
-  <description>The systems under test: Ratis, etcd, and nodes that speak the protocol of Maelstrom.</description>
+  <description>The systems under test: Ratis, etcd, and nodes that implement the Maelstrom protocol.</description>
 
   <dependencies>
     <dependency>
@@ -25,7 +25,7 @@
       <artifactId>results</artifactId>
     </dependency>
     <dependency>
-      <!-- Built before this, and on no class path of its own: a class loader finds it in its folder. -->
+      <!-- Only orders the build. At run time, an isolated class loader reads jetcd from its target directory. -->
       <groupId>io.schism</groupId>
       <artifactId>jetcd</artifactId>
       <version>${project.version}</version>
@@ -55,7 +55,7 @@
       <artifactId>jetcd-grpc</artifactId>
     </dependency>
     <dependency>
-      <!-- The classes of gRPC carry its annotations; without it the compiler warns about each. -->
+      <!-- gRPC classes use these annotations; the compiler warns if they are missing. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>provided</scope>
@@ -65,7 +65,7 @@
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
-      <!-- What a node of Ratis logs with, which tells who leads. -->
+      <!-- Logging backend of Ratis nodes. The harness reads leader changes from their logs. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
@@ -74,7 +74,7 @@
 
   <build>
     <plugins>
-      <!-- Whole clusters mostly wait: two test classes at a time, each in a virtual machine of its own, take little more of two processors. -->
+      <!-- Cluster tests mostly wait, so two forked JVMs fit on two CPU cores. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -83,7 +83,7 @@
           <reuseForks>true</reuseForks>
         </configuration>
       </plugin>
-      <!-- The next rooms' tests use these classes, too. -->
+      <!-- Tests of downstream modules reuse these test classes. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -101,7 +101,7 @@
 
   <profiles>
     <profile>
-      <!-- ./schism builds without tests, and then there are no test classes to depend on. -->
+      <!-- ./schism builds without tests, in which case the test jars do not exist. -->
       <id>tests</id>
       <activation>
         <property>

@@ -19,14 +19,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A real cluster that the tests of a class share, each of which leaves it healthy. It starts with the first test. A test that fails may leave it in any state, so
- * the next test gets a new one. When it does not start, the test that wanted it fails and the others are skipped.
+ * JUnit extension that shares one real cluster among the tests of a class. The cluster starts before the first test,
+ * and each test must leave it healthy. After a failed test, the next test gets a new cluster. If the cluster does not
+ * start, the current test fails and the remaining tests are skipped.
  *
- * <p>Registered as an extension: in a static field, or in any field of a class with one instance for all its tests.
+ * <p>Register it in a static field, or in an instance field of a class with the {@code PER_CLASS} lifecycle.
  */
 public final class SharedCluster<E extends Environment>
         implements BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
-    /** How long nodes may take to start, elect and recover on a busy machine. */
+    /** Timeout for nodes to start, elect a leader and recover on a busy machine. */
     public static final Duration READY = Duration.ofMinutes(3);
 
     private final Supplier<? extends TestedSystem> systems;
@@ -38,10 +39,10 @@ public final class SharedCluster<E extends Environment>
     private boolean refusesToStart;
 
     /**
-     * Describes the cluster.
+     * Creates the extension without starting a cluster.
      *
-     * @param systems makes the system; may skip the test
-     * @param environments makes the environment in a directory that is removed in the end
+     * @param systems creates the system; may abort the test
+     * @param environments creates the environment in a temporary directory
      */
     public SharedCluster(Supplier<? extends TestedSystem> systems, Function<Path, E> environments) {
         this.systems = systems;
@@ -49,19 +50,19 @@ public final class SharedCluster<E extends Environment>
     }
 
     public TestedSystem system() {
-        return Objects.requireNonNull(system, "there is a cluster only during a test");
+        return Objects.requireNonNull(system, "the cluster exists only while a test runs");
     }
 
     public E environment() {
-        return Objects.requireNonNull(environment, "there is a cluster only during a test");
+        return Objects.requireNonNull(environment, "the cluster exists only while a test runs");
     }
 
-    /** The directory of the cluster now, or of the last one. */
+    /** Returns the directory of the current or most recent cluster. */
     public Path directory() {
-        return Objects.requireNonNull(directory, "there was no cluster yet");
+        return Objects.requireNonNull(directory, "no cluster has been started yet");
     }
 
-    /** Waits until every node is healthy; answers with the leader. */
+    /** Waits until every node is healthy and returns the leader. */
     public Node awaitReady() {
         return Readiness.await(environment(), system(), READY);
     }
@@ -72,7 +73,7 @@ public final class SharedCluster<E extends Environment>
             return;
         }
         if (refusesToStart) {
-            throw new TestAbortedException("the cluster of this class does not start; see the test that failed first");
+            throw new TestAbortedException("the shared cluster failed to start; see the first failed test");
         }
         system = systems.get();
         removeDirectory();
@@ -101,7 +102,7 @@ public final class SharedCluster<E extends Environment>
         }
     }
 
-    /** Ends the cluster; the next test has a new one. */
+    /** Stops the cluster. The next test starts a new one. */
     @Override
     public void close() {
         E old = environment;

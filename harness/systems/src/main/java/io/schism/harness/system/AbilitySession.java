@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** A session put together from the abilities of a system. */
+/** A session composed of capability objects. */
 public final class AbilitySession implements Session {
     private final Runnable closing;
     private final List<Object> abilities;
 
     /**
-     * A session with these abilities.
+     * Creates a session.
      *
-     * @param closing what is done when it is closed
-     * @param abilities asked for by the interfaces that they have, the first ones first
+     * @param closing runs when the session is closed
+     * @param abilities capability objects; a lookup returns the first that implements the requested interface
      */
     public AbilitySession(Runnable closing, Object... abilities) {
-        this.closing = Objects.requireNonNull(closing, "closing");
+        this.closing = Objects.requireNonNull(closing, "onClose");
         this.abilities = List.of(abilities);
     }
 

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Changes the members of systems that let a node in only once it has caught up. So a new node runs, empty, before it is a member; {@link #readmit}
- * starts it for that time, and kills it again.
+ * Membership changes for systems that admit a node only after it has caught up. A new node must therefore run, with no
+ * data, before it becomes a member. {@link #readmit} starts the node for that purpose and kills it again afterwards.
  *
  * @param <C> a connection to one node
  */
@@ -27,10 +27,11 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
     private final MemberData data;
 
     /**
-     * For one cluster.
+     * Creates the membership control of one cluster.
      *
-     * @param patience how long a change is tried
-     * @param joining the nodes that join a cluster at their next start instead of founding one; this adds to it
+     * @param patience how long a change is retried
+     * @param joining nodes that join the existing cluster at their next start instead of bootstrapping one; modified by
+     *     this class
      */
     public CatchUpMembership(OperatorClient<C> operator, Members<C> calls, Duration patience, Set<Node> joining) {
         this.operator = operator;
@@ -40,27 +41,27 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
         this.data = new MemberData(operator.environment().provisioning());
     }
 
-    /** What nodes are asked. */
+    /** System-specific membership requests. */
     public interface Members<C> {
-        /** Why members cannot be changed, in one line with the mend, or empty when they can. */
+        /** Returns a one-line reason and hint if membership changes are unsupported, otherwise empty. */
         default Optional<String> refusal() {
             return Optional.empty();
         }
 
-        /** The members that this node knows. */
+        /** Returns this node's view of the member list. */
         List<Node> known(C node);
 
-        /** Lets the leader change the members in one step; returns when the cluster has agreed. */
+        /** Asks the leader to apply the change in one step, and blocks until it is committed. */
         void change(C leader, Change change);
 
-        /** Whether a node answers that need not be a member yet. */
+        /** Returns whether the node responds, even if it is not a member yet. */
         boolean runs(Node node, C connection);
 
-        /** Whether a member serves clients. */
+        /** Returns whether the member serves client requests. */
         boolean serves(Node node, C connection);
     }
 
-    /** One who joins, one who leaves, or both. */
+    /** A membership change that adds a node, removes a node, or both. */
     public record Change(Optional<Site> joins, Optional<Node> leaves) {
         private static Change adding(Site site) {
             return new Change(Optional.of(site), Optional.empty());
@@ -76,8 +77,8 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
         }
 
         private String words() {
-            String added = joins.map(site -> "adding " + site.node()).orElse("");
-            String removed = leaves.map(node -> "removing " + node).orElse("");
+            String added = joins.map(site -> "add " + site.node()).orElse("");
+            String removed = leaves.map(node -> "remove " + node).orElse("");
             return added + (added.isEmpty() || removed.isEmpty() ? "" : " and ") + removed;
         }
     }
@@ -99,7 +100,7 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
 
     @Override
     public List<Node> members() {
-        return operator.agree("a look at its members", LOOK, this::known);
+        return operator.agree("list its members", LOOK, this::known);
     }
 
     @Override
@@ -124,9 +125,9 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
 
     @Override
     public synchronized long readmit(Node node) {
-        // An earlier attempt to let it in may have got through late, and a voter must not lose its vote.
+        // An earlier add may have been committed late. Remove the node first: wiping a voter would lose its vote.
         change(Change.removing(node));
-        // It runs when an earlier attempt was interrupted.
+        // The node is still running if an earlier attempt was interrupted.
         operator.environment().processes().kill(node);
         long bytes = data.discard(node);
         joining.add(node);
@@ -159,7 +160,8 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
         try {
             letIn(site, leaves);
             if (!operator.serves(node, connection -> calls.serves(node, connection))) {
-                throw new FaultException(node + " was added and does not serve; see its log in the run directory");
+                throw new FaultException(
+                        node + " was added but does not serve requests; see its log in the run directory");
             }
             return node;
         } catch (FaultException e) {
@@ -183,14 +185,15 @@ public final class CatchUpMembership<C extends OperatorClient.Connection> implem
         Node node = site.node();
         operator.environment().processes().start(node);
         if (!operator.serves(node, connection -> calls.runs(node, connection))) {
-            throw new FaultException(node + " was started empty and does not answer; see its log in the run directory");
+            throw new FaultException(
+                    node + " was started without data but does not respond; see its log in the run directory");
         }
         change(new Change(Optional.of(site), leaves));
     }
 
     private void change(Change change) {
         var unused = operator.agree(change.words(), patience, leader -> {
-            // An earlier attempt may have got through, and its answer have been lost.
+            // An earlier attempt may have succeeded even though its response was lost.
             if (!change.made(known(leader))) {
                 calls.change(leader, change);
             }

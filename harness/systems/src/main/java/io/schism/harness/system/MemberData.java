@@ -7,62 +7,62 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Throws the data of nodes away, but only while they are not members. Safe for several threads. */
+/** Deletes the data of nodes, but only while they are not members. Thread-safe. */
 public final class MemberData {
     private final Optional<Provisioning> provisioning;
-    /** The nodes that are not members now, with the bytes that were thrown away. */
+    /** Bytes deleted so far for each node that is currently not a member. */
     private final Map<Node, Long> discarded = new ConcurrentHashMap<>();
 
     /**
-     * The data of the nodes of an environment.
+     * Creates an instance for one environment.
      *
-     * @param provisioning what the environment does with data, or empty when it does nothing
+     * @param provisioning the environment's provisioning, or empty if it has none
      */
     public MemberData(Optional<Provisioning> provisioning) {
         this.provisioning = provisioning;
     }
 
-    /** Why data cannot be thrown away here, in one line with the mend, or empty when it can. */
+    /** Returns a one-line reason and hint if this environment cannot delete node data, otherwise empty. */
     public Optional<String> refusal() {
         return provisioning.isPresent()
                 ? Optional.empty()
-                : Optional.of("this environment does not give up the data of its nodes; take --env local or docker");
+                : Optional.of("this environment has no access to node data; use --env local or docker");
     }
 
-    /** Why no node can be added here, in one line with the mend, or empty when one can. */
+    /** Returns a one-line reason and hint if this environment cannot add nodes, otherwise empty. */
     public Optional<String> growRefusal() {
         return refusal().or(() -> provisioning().addRefusal());
     }
 
     /**
-     * The environment's way to add nodes and to work on their data.
+     * Returns the provisioning that adds nodes and manages their data.
      *
-     * @throws FaultException when there is a {@link #refusal()}
+     * @throws FaultException if {@link #refusal()} is not empty
      */
     public Provisioning provisioning() {
         return provisioning.orElseThrow(() -> new FaultException(refusal().orElseThrow()));
     }
 
-    /** The node was removed, so its data may be thrown away. */
+    /** Records that the node was removed from the cluster, so its data may be deleted. */
     public void released(Node node) {
         discarded.put(node, 0L);
     }
 
-    /** The node is a member again, or gone for good. */
+    /** Records that the node is a member again or has been removed permanently. */
     public void settled(Node node) {
         discarded.remove(node);
     }
 
     /**
-     * Throws away the data of a dead node that is no member.
+     * Deletes the data of a stopped node that is not a member.
      *
-     * @return the bytes that were thrown away since it was released
-     * @throws FaultException when it is a member, or when its data could not be thrown away
+     * @return the total bytes deleted since the node was removed
+     * @throws FaultException if the node is a member or its data cannot be deleted
      */
     public long discard(Node node) {
         Long before = discarded.get(node);
         if (before == null) {
-            throw new FaultException(node + " is a member still, and its data is needed; remove it first");
+            throw new FaultException(node + " is still a member; remove it from the cluster before deleting its data");
         }
         long bytes = before + provisioning().wipe(node);
         discarded.put(node, bytes);

@@ -19,22 +19,22 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Asks all nodes the same question at once. */
+/** Queries all nodes concurrently. */
 public final class NodePoll {
     private NodePoll() {}
 
     /**
-     * The answers, in order of the nodes. A node is left out when it has no answer or the question throws. Returns when all questions have
-     * ended, so each needs a deadline of its own.
+     * Returns the responses in node order, omitting nodes whose query is empty or throws. Blocks until all queries have
+     * finished, so each query needs its own timeout.
      */
     public static <T> Map<Node, T> ask(List<Node> nodes, Function<Node, Optional<T>> question) {
         return ask(nodes, question, answers -> false);
     }
 
     /**
-     * The node that is named most often in the answers. Returns as soon as a majority names the same, so a node that hangs delays nothing.
+     * Returns the leader that most nodes report. Returns as soon as a majority agrees, so a hung node causes no delay.
      *
-     * @param named whom the answers so far name, once for each answer that names anybody
+     * @param named maps the responses so far to the leaders they report, one entry per response that reports a leader
      */
     public static <T> Optional<Node> leader(
             List<Node> nodes, Function<Node, Optional<T>> question, Function<Map<Node, T>, List<Node>> named) {
@@ -65,7 +65,7 @@ public final class NodePoll {
         }
     }
 
-    /** The node that is named most often; of equals the first by name. */
+    /** Returns the most frequent node. Ties go to the first by name. */
     static Optional<Node> mostNamed(Collection<Node> named) {
         Map<Node, Long> counts =
                 named.stream().collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
@@ -79,7 +79,7 @@ public final class NodePoll {
         try {
             return answer.get();
         } catch (ExecutionException silent) {
-            // dead, paused or cut off: it says nothing
+            // The node is dead, paused or partitioned.
             return Optional.empty();
         }
     }

@@ -18,17 +18,19 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Calls the nodes of a cluster as its operators do: a certain one, all of them, or one that can have the majority agree to a change. Safe for
- * several threads.
+ * Sends administrative requests to one node, to all nodes, or to a node that can reach a quorum. Thread-safe.
  *
- * @param <C> a connection to one node; its calls throw {@link StoreException} when the node does not do what it is asked
+ * @param <C> a connection to one node, whose calls throw {@link StoreException} on failure
  */
 public final class OperatorClient<C extends OperatorClient.Connection> {
     private static final Duration QUESTION = Duration.ofSeconds(1);
-    /** Longer than a node waits for a change by itself; then it has said whether the change was made. A new member has to catch up first. */
+    /**
+     * Exceeds a node's own timeout for a change, including catch-up of a new member, so that the node reports the
+     * outcome.
+     */
     private static final Duration CHANGE = Duration.ofSeconds(8);
 
-    /** A node that has just been started may take long on a busy machine; one that has died is not waited for. */
+    /** Generous, because nodes start slowly on a busy machine. The wait ends early if the node dies. */
     private static final Duration START = Duration.ofSeconds(60);
 
     private static final Duration REST = Duration.ofMillis(100);
@@ -39,9 +41,9 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     private final Map<Node, Site> added = new ConcurrentHashMap<>();
 
     /**
-     * A client for one cluster.
+     * Creates a client for one cluster.
      *
-     * @param channels opens a channel to a node, with this deadline for every call
+     * @param channels opens a channel to a node, with the given timeout per call
      */
     public OperatorClient(Environment environment, BiFunction<Node, Duration, C> channels, QuorumFinder<C> quorum) {
         this.environment = environment;
@@ -55,35 +57,35 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
         void close();
     }
 
-    /** Finds a node that can have the majority agree. */
+    /** Finds a node that can reach a quorum. */
     public interface QuorumFinder<C extends Connection> {
         /**
-         * The node to ask now, or empty when there is none.
+         * Returns the node to send the request to, or empty if there is none.
          *
-         * @param avoided taken only when there is no other
+         * @param avoided returned only if no other node qualifies
          */
         Optional<Node> find(OperatorClient<C> operator, Node avoided);
 
-        /** Why there is none: {@code "no majority knows a leader"}. */
+        /** Returns the message to report when no node is found, such as {@code "no node can reach a quorum"}. */
         String nobody();
     }
 
-    /** Where the cluster lives. */
+    /** Returns the environment that the cluster runs in. */
     public Environment environment() {
         return environment;
     }
 
-    /** From now on this node belongs to the cluster, too. */
+    /** Registers a node that was added to the cluster. */
     public void add(Site site) {
         added.put(site.node(), site);
     }
 
-    /** A node that was added is gone for good. */
+    /** Unregisters an added node after its permanent removal. */
     public void forget(Node node) {
         added.remove(node);
     }
 
-    /** Where all nodes are, those that were added included. */
+    /** Returns the configuration of all nodes, including added ones. */
     public List<Site> sites() {
         return Stream.concat(
                         environment.sites().stream(), added.values().stream().sorted(Comparator.comparing(Site::node)))
@@ -91,9 +93,9 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     }
 
     /**
-     * Where this node is.
+     * Returns the configuration of a node.
      *
-     * @throws FaultException when there is no such node
+     * @throws FaultException if there is no such node
      */
     public Site site(Node node) {
         return sites().stream()
@@ -103,29 +105,31 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
     }
 
     /**
-     * Asks this node for something that may take long.
+     * Sends a potentially slow request to one node.
      *
-     * @throws FaultException when it does not do it
+     * @param what the action for error messages, as a verb phrase such as {@code "defragment"}
+     * @throws FaultException if the request fails
      */
     public <T> T ask(Node node, String what, Function<C, T> question) {
         try (C channel = channels.apply(node, CHANGE)) {
             return question.apply(channel);
         } catch (StoreException e) {
-            throw new FaultException(node + " did not " + what + ": " + e.getMessage(), e);
+            throw new FaultException(node + " failed to " + what + ": " + e.getMessage(), e);
         }
     }
 
-    /** As {@link #agree(String, Node, Duration, Function)}, with no node to avoid. */
+    /** Calls {@link #agree(String, Node, Duration, Function)} with no node to avoid. */
     public <T> T agree(String what, Duration patience, Function<C, T> question) {
         return agree(what, Node.CLIENTS, patience, question);
     }
 
     /**
-     * Asks a node that can have the majority agree, again and again until it is done. An answer may get lost, so the question must allow for
-     * having been carried out already.
+     * Sends a request to a node that can reach a quorum, retrying until it succeeds. The request must be idempotent,
+     * because a response can be lost.
      *
-     * @param avoided asked only when there is no other
-     * @throws FaultException when it is not done in time
+     * @param what the action for error messages, as a verb phrase such as {@code "remove n2"}
+     * @param avoided used only if no other node qualifies
+     * @throws FaultException if the request does not succeed within the timeout
      */
     public <T> T agree(String what, Node avoided, Duration patience, Function<C, T> question) {
         long end = System.nanoTime() + patience.toNanos();
@@ -136,51 +140,51 @@ public final class OperatorClient<C extends OperatorClient.Connection> {
                 try (C channel = channels.apply(able.get(), CHANGE)) {
                     return question.apply(channel);
                 } catch (StoreException e) {
-                    why = able.get() + " said " + e.getMessage();
+                    why = able.get() + " returned " + e.getMessage();
                 }
             }
             if (System.nanoTime() > end) {
                 throw new FaultException(
-                        "the cluster did not agree to " + what + " within " + patience.toSeconds() + " s: " + why);
+                        "the cluster failed to " + what + " within " + patience.toSeconds() + " s: " + why);
             }
-            rest(what);
+            rest("to " + what);
         }
     }
 
-    /** Asks all nodes something that each can answer at once by itself; has the answers of those that did. */
+    /** Sends a quick, node-local request to all nodes and returns the responses of those that succeeded. */
     public <T> Map<Node, T> each(Function<C, T> question) {
         return NodePoll.ask(sites().stream().map(Site::node).toList(), node -> answer(node, question));
     }
 
-    /** Asks a node something that it can answer at once by itself; empty when it does not. */
+    /** Sends a quick, node-local request to one node. Returns empty if it fails. */
     public <T> Optional<T> answer(Node node, Function<C, T> question) {
         return answer(node, QUESTION, question);
     }
 
-    /** The same within this deadline. */
+    /** Sends a node-local request with the given timeout. Returns empty if it fails. */
     public <T> Optional<T> answer(Node node, Duration deadline, Function<C, T> question) {
         try (C channel = channels.apply(node, deadline)) {
             return Optional.of(question.apply(channel));
         } catch (StoreException silent) {
-            return Optional.empty(); // dead, paused, cut off, starting, or not yet a member
+            return Optional.empty(); // dead, paused, partitioned, starting, or not yet a member
         }
     }
 
-    /** Asks a node that was started until it answers with yes; false when it has died or does not within a minute. */
+    /** Polls a starting node until the check returns true. Returns false if the node dies or a minute passes. */
     public boolean serves(Node node, Function<C, Boolean> question) {
         long end = System.nanoTime() + START.toNanos();
         while (!answer(node, question).orElse(false)) {
             if (environment.processes().state(node) == State.DEAD || System.nanoTime() > end) {
                 return false;
             }
-            rest("waiting for " + node);
+            rest("for " + node);
         }
         return true;
     }
 
     private static void rest(String what) {
         if (!Polling.sleep(REST)) {
-            throw new FaultException("interrupted while " + what);
+            throw new FaultException("interrupted while waiting " + what);
         }
     }
 }

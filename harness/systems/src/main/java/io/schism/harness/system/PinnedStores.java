@@ -7,15 +7,15 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Opens sessions that are pinned to one node each. Safe for several threads.
+ * Opens sessions that are each pinned to one node. Thread-safe.
  *
- * @param <N> how a node is found: by its address, say
+ * @param <N> the type that identifies a node, such as its address
  */
 public final class PinnedStores<N> implements Stores {
     private final List<N> nodes;
     private final Function<N, Session> opener;
 
-    /** {@code opener} makes a session with a node. */
+    /** Creates a factory that uses {@code opener} to open a session to a node. */
     public PinnedStores(List<N> nodes, Function<N, Session> opener) {
         this.nodes = List.copyOf(nodes);
         this.opener = Objects.requireNonNull(opener, "opener");

@@ -17,7 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Waits until a system serves. */
+/** Waits for a cluster to become ready. */
 public final class Readiness {
     private static final Duration ONE_QUESTION = Duration.ofSeconds(1);
     private static final Duration BETWEEN_QUESTIONS = Duration.ofMillis(50);
@@ -26,10 +26,11 @@ public final class Readiness {
     private Readiness() {}
 
     /**
-     * Returns when every node answers as a healthy member and the nodes know a leader.
+     * Blocks until every node is healthy and a leader is known.
      *
      * @return the leader
-     * @throws EnvironmentException when that does not come within the deadline, or a process has died: who is missing, and the end of its log
+     * @throws EnvironmentException if the timeout expires or a node exits; the message names the node and includes the
+     *     tail of its log
      */
     public static Node await(Environment environment, TestedSystem system, Duration deadline) {
         long end = System.nanoTime() + deadline.toNanos();
@@ -51,8 +52,8 @@ public final class Readiness {
             Optional<Node> dead = deaths.first(missing);
             if (dead.isPresent()) {
                 giveUpIfHopeless(environment, system, dead.get());
-                throw new EnvironmentException(dead.get() + " has ended before " + system.name()
-                        + " was ready\nthe end of its log:\n" + environment.logTail(dead.get(), LINES));
+                throw new EnvironmentException(dead.get() + " exited before " + system.name()
+                        + " was ready\nlast lines of its log:\n" + environment.logTail(dead.get(), LINES));
             }
             if (System.nanoTime() > end) {
                 throw notReady(environment, system, deadline, missing);
@@ -64,7 +65,7 @@ public final class Readiness {
     private static void giveUpIfHopeless(Environment environment, TestedSystem system, Node node) {
         system.hopeless(node).ifPresent(why -> {
             String log = environment.logTail(node, LINES);
-            throw new EnvironmentException(log.isBlank() ? why : why + "\nthe end of its log:\n" + log);
+            throw new EnvironmentException(log.isBlank() ? why : why + "\nlast lines of its log:\n" + log);
         });
     }
 
@@ -72,11 +73,13 @@ public final class Readiness {
             Environment environment, TestedSystem system, Duration deadline, List<Node> missing) {
         if (missing.isEmpty()) {
             return new EnvironmentException(
-                    system.name() + " has no leader after " + deadline.toSeconds() + " s although every node answers");
+                    system.name() + " has no leader after " + deadline.toSeconds() + " s although every node responds");
         }
         Node first = missing.get(0);
-        return new EnvironmentException(system.name() + " is not ready after " + deadline.toSeconds() + " s: " + missing
-                + " do not answer\nthe end of " + first + "'s log:\n" + environment.logTail(first, LINES));
+        return new EnvironmentException(
+                system.name() + " is not ready after " + deadline.toSeconds() + " s: no response from "
+                        + String.join(", ", missing.stream().map(Node::name).toList()) + "\nlast lines of " + first
+                        + "'s log:\n" + environment.logTail(first, LINES));
     }
 
     private static void pause() {
@@ -86,27 +89,27 @@ public final class Readiness {
     }
 
     /**
-     * Finds dead nodes in an environment that may not answer, such as a container engine that hangs. No answer does not mean dead. Asks one
-     * question a node at a time, however long it takes. Used by one thread.
+     * Detects dead nodes in an environment that may hang, such as an unresponsive Docker engine. A node whose state is
+     * unknown is not considered dead. At most one query per node is in flight. Not thread-safe.
      */
     private static final class Deaths {
         private final ProcessControl processes;
         private final Duration limit;
         private final Map<Node, CompletableFuture<State>> open = new HashMap<>();
 
-        /** {@code limit} is how long all answers together may take. */
+        /** Creates a detector that waits at most {@code limit} in total for each round of queries. */
         Deaths(ProcessControl processes, Duration limit) {
             this.processes = processes;
             this.limit = limit;
         }
 
-        /** The first of these nodes that is known to be dead. */
+        /** Returns the first of these nodes that is known to be dead. */
         Optional<Node> first(List<Node> nodes) {
             nodes.forEach(node -> open.computeIfAbsent(node, this::ask));
             long end = System.nanoTime() + limit.toNanos();
             Optional<Node> dead = Optional.empty();
             for (Node node : nodes) {
-                Optional<State> state = answer(node, end - System.nanoTime());
+                Optional<State> state = awaitState(node, end - System.nanoTime());
                 if (dead.isEmpty() && state.equals(Optional.of(State.DEAD))) {
                     dead = Optional.of(node);
                 }
@@ -120,13 +123,13 @@ public final class Readiness {
                 try {
                     answer.complete(processes.state(node));
                 } catch (RuntimeException | Error e) {
-                    answer.completeExceptionally(e); // whatever it throws, it does not say that the node is dead
+                    answer.completeExceptionally(e); // a failed query does not mean that the node is dead
                 }
             });
             return answer;
         }
 
-        private Optional<State> answer(Node node, long nanos) {
+        private Optional<State> awaitState(Node node, long nanos) {
             CompletableFuture<State> answer = open.getOrDefault(node, new CompletableFuture<>());
             try {
                 State state = answer.get(Math.max(nanos, 1), TimeUnit.NANOSECONDS);

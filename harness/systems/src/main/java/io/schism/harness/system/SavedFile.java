@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The state of a cluster, saved in a file of the harness. Immutable. */
+/** A cluster snapshot stored in a temporary file of the harness. Immutable. */
 public final class SavedFile implements SnapshotControl.Saved {
     private final long position;
     private final Path path;
@@ -20,17 +20,17 @@ public final class SavedFile implements SnapshotControl.Saved {
         this.path = path;
     }
 
-    /** Writes the content. */
+    /** Writes the snapshot's content. */
     @FunctionalInterface
     public interface Content {
         void writeTo(OutputStream out) throws IOException;
     }
 
     /**
-     * Makes the file.
+     * Writes a snapshot to a new temporary file.
      *
-     * @param position the content holds at least everything up to here
-     * @throws FaultException when it cannot be written
+     * @param position a revision that the snapshot is known to include
+     * @throws FaultException if the file cannot be written
      */
     public static SavedFile of(long position, Content content) {
         try {
@@ -43,19 +43,19 @@ public final class SavedFile implements SnapshotControl.Saved {
             }
             return saved;
         } catch (IOException e) {
-            throw new FaultException("cannot save a snapshot (" + e + "); make room for temporary files", e);
+            throw new FaultException("cannot save a snapshot (" + e + "); free up space in the temporary directory", e);
         }
     }
 
-    /** The file's name, which no other saved state has. The state is staged in a folder of this name. */
+    /** Returns the unique file name, which is also the name of the directory that the snapshot is staged in. */
     public String name() {
         return String.valueOf(path.getFileName());
     }
 
     /**
-     * Lets what was staged take the place of a dead node's data.
+     * Replaces the data of a stopped node with the staged snapshot.
      *
-     * @param stage stages it again: another fault may have thrown the node's data away meanwhile, and the folder with it
+     * @param stage stages the snapshot again, in case another fault has wiped the node and its staging directory
      */
     public void replaceData(Provisioning provisioning, Node dead, Runnable stage) {
         if (provisioning.replaceData(dead, name())) {
@@ -63,11 +63,12 @@ public final class SavedFile implements SnapshotControl.Saved {
         }
         stage.run();
         if (!provisioning.replaceData(dead, name())) {
-            throw new FaultException("the snapshot for " + dead + " is gone again; another fault deletes its data");
+            throw new FaultException("the snapshot staged for " + dead
+                    + " disappeared twice; another fault is deleting the node's data");
         }
     }
 
-    /** Where it is, until it is closed. */
+    /** Returns the path of the file, which exists until {@link #close} is called. */
     public Path path() {
         return path;
     }

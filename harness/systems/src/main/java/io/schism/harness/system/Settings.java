@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The settings of a system: its defaults and what {@code --set key=value} changed, checked. Immutable. */
+/** The validated settings of a system: its defaults, overridden by {@code --set key=value}. Immutable. */
 public final class Settings {
     private final Map<String, Object> values = new LinkedHashMap<>();
     private final Map<String, String> texts = new LinkedHashMap<>();
@@ -15,9 +15,9 @@ public final class Settings {
     private Settings() {}
 
     /**
-     * Checks what was given and fills in the defaults.
+     * Validates the given values and fills in the defaults.
      *
-     * @throws IllegalArgumentException for an unknown key or a value that is not allowed, in one line with the mend
+     * @throws IllegalArgumentException if a key is unknown or a value is invalid; the message is one line with a hint
      */
     public static Settings of(List<Parameter<?>> known, Map<String, String> given) {
         List<String> names = known.stream().<String>map(Parameter::name).toList();
@@ -39,26 +39,26 @@ public final class Settings {
         return settings;
     }
 
-    /** The value of a setting. */
-    @SuppressWarnings("unchecked") // only the setting of this name has put something there
+    /** Returns the parsed value of a setting. */
+    @SuppressWarnings("unchecked") // the value was parsed by this same setting
     public <T> T get(Parameter<T> setting) {
         return (T) Objects.requireNonNull(values.get(setting.name()), () -> "no setting " + setting.name());
     }
 
-    /** The value as it was written, for messages. */
+    /** Returns the value as the user wrote it, for use in messages. */
     public String text(Parameter<?> setting) {
         return Objects.requireNonNull(texts.get(setting.name()), () -> "no setting " + setting.name());
     }
 
-    /** All settings as they were written, in the order in which the system lists them. */
+    /** Returns the unparsed values of all settings, in the order the system declares them. */
     public Map<String, String> all() {
         return Collections.unmodifiableMap(texts);
     }
 
     private static IllegalArgumentException unknown(String written, List<String> names) {
         String mend = Spelling.nearest(written, names)
-                .map(nearest -> "did you mean " + nearest + "? Known: " + String.join(", ", names))
-                .orElse("this system has none");
+                .map(nearest -> "did you mean " + nearest + "? Available settings: " + String.join(", ", names))
+                .orElse("this system has no settings");
         return new IllegalArgumentException("--set " + written + " is not a setting; " + mend);
     }
 }

@@ -4,25 +4,28 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds the name that somebody meant who has misspelt it. Stateless. */
+/** Suggests corrections for misspelled names. */
 public final class Spelling {
     private Spelling() {}
 
-    /** What to take in place of an unknown name, to put behind the error: all names, and first the one that was probably meant. */
+    /**
+     * Returns a suffix for an "unknown name" error: the closest match, if there is a plausible one, and all valid
+     * names.
+     */
     public static String choice(String written, Collection<String> names) {
         String all = String.join(", ", names);
         return nearest(written, names)
                 .filter(name -> edits(written, name) <= 1 + written.length() / 3)
-                .map(name -> "; did you mean " + name + "? There are " + all)
+                .map(name -> "; did you mean " + name + "? Choose one of " + all)
                 .orElse("; choose one of " + all);
     }
 
-    /** The name that needs the fewest changes; empty without names. */
+    /** Returns the name with the smallest edit distance, or empty if there are no names. */
     static Optional<String> nearest(String written, Collection<String> names) {
         return names.stream().min(Comparator.comparingInt(name -> edits(written, name)));
     }
 
-    /** Levenshtein's distance by the recurrence of Wagner and Fischer, two rows at a time. */
+    /** Returns the Levenshtein distance, computed with the two-row Wagner-Fischer algorithm. */
     static int edits(String left, String right) {
         int[] above = new int[right.length() + 1];
         for (int j = 0; j <= right.length(); j++) {

@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What a run says about its system.
+ * Options that a run passes to its system.
  *
- * @param settings what {@code --set} gave
- * @param program the program to test, for systems that take one; what may be written there is the system's to say
- * @param workload name of what clients will do; empty when no run follows
- * @param containers whether nodes are containers
- * @param image the image of the nodes in containers, when the user named one
- * @param versionsChange whether a fault of the run changes the version of nodes
- * @param narrator told in a line what takes long
+ * @param settings the values given with {@code --set}
+ * @param program the value of {@code --binary}, which each system interprets in its own way
+ * @param workload the workload name; empty if the system is not created for a run
+ * @param containers whether nodes run in containers
+ * @param image the container image of the nodes, if the user specified one
+ * @param versionsChange whether a fault of this run upgrades or downgrades nodes
+ * @param narrator receives one-line progress messages about slow steps
  */
 public record SystemOptions(
         Map<String, String> settings,
@@ -29,7 +29,7 @@ public record SystemOptions(
         settings = Collections.unmodifiableMap(new LinkedHashMap<>(settings));
     }
 
-    /** For no workload in particular. */
+    /** Creates options without a workload. */
     public SystemOptions(
             Map<String, String> settings,
             Optional<String> program,
@@ -39,7 +39,7 @@ public record SystemOptions(
         this(settings, program, "", containers, image, false, narrator);
     }
 
-    /** Local nodes with these settings and, when there is one, this program. */
+    /** Returns options for local nodes with the given settings and optional binary. */
     public static SystemOptions local(Map<String, String> settings, Optional<String> program) {
         return new SystemOptions(settings, program, false, Optional.empty(), line -> {});
     }

@@ -18,31 +18,34 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A system as {@code --system} names it: what it is, what can be set, how one is made. A new system is a package with an implementation of
- * this and of {@link TestedSystem}, and a line in {@link io.schism.harness.system.catalog.Systems}; one that comes from outside this
- * project is named in a file {@code META-INF/services/io.schism.harness.system.SystemType} on the class path instead. Stateless.
+ * A kind of system that {@code --system} can select: its description, its settings and a factory. Implementations must
+ * be stateless.
+ *
+ * <p>To add a built-in system, implement this interface and {@link TestedSystem}, and register the type in
+ * {@link io.schism.harness.system.catalog.Systems}. External systems are registered on the class path in
+ * {@code META-INF/services/io.schism.harness.system.SystemType}.
  */
 public interface SystemType {
-    /** What {@code --system} calls it. */
+    /** Returns the name that {@code --system} accepts. */
     String name();
 
-    /** What it is, in a sentence or two of Markdown. */
+    /** Returns a description of one or two sentences, in Markdown. */
     String summary();
 
-    /** What {@code --set} can set. */
+    /** Returns the settings that {@code --set} accepts. */
     List<Parameter<?>> settings();
 
-    /** What else the reference page says, as Markdown: versions, known differences. */
+    /** Returns additional Markdown for the reference page, such as supported versions and their differences. */
     default String notes() {
         return "";
     }
 
-    /** What clients can do with it, the usual first. */
+    /** Returns the supported workloads, starting with the default. */
     default List<SessionWorkload> workloads() {
         return Workloads.all();
     }
 
-    /** Those that a night runs when its file names none: all that a healthy system passes. */
+    /** Returns the default workloads of {@code nightly}: all that a correct system passes. */
     default List<SessionWorkload> nightlyWorkloads() {
         return workloads().stream()
                 .filter(workload -> !workload.description().lesson())
@@ -50,9 +53,9 @@ public interface SystemType {
     }
 
     /**
-     * The one of these workloads that has this name.
+     * Returns the supported workload with the given name.
      *
-     * @throws IllegalArgumentException when there is none; the message lists those there are
+     * @throws IllegalArgumentException if there is none; the message lists the supported workloads
      */
     default SessionWorkload workload(String wanted) {
         return workloads().stream()
@@ -65,96 +68,109 @@ public interface SystemType {
                                 workloads().stream().map(SessionWorkload::name).toList())));
     }
 
-    /** Number of the first node in its name: nodes are {@code n1}, {@code n2}, … unless the system names them otherwise. */
+    /** Returns the number in the first node's name. By default, nodes are named {@code n1}, {@code n2}, and so on. */
     default int firstNode() {
         return 1;
     }
 
-    /** How many nodes a run has when nobody says another number. */
+    /** Returns the default number of nodes. */
     default int usualNodes() {
         return 5;
     }
 
     /**
-     * Returns whether the system starts its nodes itself. It then always has {@link #usualNodes} of them, and a run
-     * refuses the options that say where nodes run and how many there are.
+     * Returns whether the system starts its own nodes. If so, it always has {@link #usualNodes} nodes, and options that
+     * set the environment or the node count are rejected.
      */
     default boolean startsOwnNodes() {
         return false;
     }
 
-    /** The faults of a run when nobody names any, as {@code --faults} takes them. */
+    /** Returns the default faults, in the syntax of {@code --faults}. */
     default String usualFaults() {
         return "partition,kill,pause";
     }
 
-    /** Settings with which a node that was away for seconds needs a snapshot to catch up. Runs with aimed faults get them. */
+    /**
+     * Returns settings under which a node that is down for a few seconds needs a snapshot to catch up. Runs with
+     * targeted faults apply them.
+     */
     default Map<String, String> frequentSnapshots() {
         return Map.of();
     }
 
-    /** Settings with which nodes check themselves, without false alarms. Some runs of a night get them. */
+    /**
+     * Returns settings that enable the system's internal assertions without false alarms. Some nightly runs apply them.
+     */
     default Map<String, String> selfChecks() {
         return Map.of();
     }
 
-    /** Variants of faults that its runs get only when they are named, such as {@code partition:client-node}. */
+    /**
+     * Returns the fault variants that are injected only when requested by name, such as {@code partition:client-node}.
+     */
     default Set<String> faultsOnlyNamed() {
         return Set.of();
     }
 
-    /** How long clients of this workload wait for an answer when nobody says another time. */
+    /** Returns the default request timeout for this workload. */
     default Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
         return workload.usualCallTimeout();
     }
 
-    /** Processes of this workload for each node when nobody says another number. */
+    /** Returns the default number of client processes per node for this workload. */
     default int usualProcesses(Workload workload) {
         return workload.usualProcesses();
     }
 
-    /** What the transactions of its clients are like under these settings. */
+    /** Returns the shape of the transactions that clients generate under these settings. */
     default TransactionShape transactions(Map<String, String> settings) {
         return TransactionShape.USUAL;
     }
 
-    /** What checkers are told about its promise under these settings: the strictest, unless one of them says less. */
+    /** Returns the consistency model to check under these settings. Defaults to the strictest. */
     default CheckerOptions promise(Map<String, String> settings) {
         return CheckerOptions.ofDefaults();
     }
 
-    /** Whether there is nothing to test until the user names a program of his own. */
+    /** Returns whether the user must supply the binary to test. */
     default boolean needsProgram() {
         return false;
     }
 
-    /** Why nodes cannot be of this program or version, in one line; empty when they can, or when {@link #create} will say so. */
+    /**
+     * Returns a one-line reason if this binary or version is unsupported. Empty if it is supported, or if
+     * {@link #create} reports the problem.
+     */
     default Optional<String> refusal(String program) {
         return Optional.empty();
     }
 
     /**
-     * Makes one. No node is started, but a program or an image may be asked for its version.
+     * Creates the system without starting any node. May run the binary or image to read its version.
      *
-     * @throws IllegalArgumentException for options that are wrong, in one line with the mend
-     * @throws EnvironmentException when the program or the image is missing
+     * @throws IllegalArgumentException if the options are invalid; the message is one line with a hint
+     * @throws EnvironmentException if the binary or image is missing
      */
     TestedSystem create(SystemOptions options);
 
-    /** Makes one of local nodes, with all defaults. */
+    /** Creates the system with local nodes and default settings. */
     default TestedSystem create() {
         return create(SystemOptions.local(Map.of(), Optional.empty()));
     }
 
-    /** What clients can do with all defaults, as {@link TestedSystem#abilities} says it. No program is needed to tell. */
+    /**
+     * Returns the {@link TestedSystem#abilities capabilities} under default settings. Must work even if the binary is
+     * not installed.
+     */
     default Set<Class<?>> abilities() {
         return create().abilities();
     }
 
     /**
-     * What {@code ./schism doctor} says about it: the version that would be tested, or what is missing.
+     * Returns the checks that {@code ./schism doctor} prints: the version that would be tested, or what is missing.
      *
-     * @param program as in {@link SystemOptions#program}
+     * @param program see {@link SystemOptions#program}
      */
     default List<Finding> findings(Optional<String> program) {
         try {
@@ -166,21 +182,24 @@ public interface SystemType {
         }
     }
 
-    /** The programs of this system that are found on this machine, as {@link SystemOptions#program} takes them; one empty for a system without. */
+    /**
+     * Returns the binaries installed on this machine, as values for {@link SystemOptions#program}. An empty element
+     * stands for the default.
+     */
     default List<Optional<String>> programs() {
         return List.of(Optional.empty());
     }
 
-    /** Programs of this machine that its nodes need in the image of the harness, by their places there. */
+    /** Returns the local binaries to copy into the harness image, keyed by their path in the image. */
     default Map<String, Path> forHarnessImage() {
         return Map.of();
     }
 
     /**
-     * The images that {@code ./schism images} builds for it.
+     * Returns the images that {@code ./schism images} builds for this system.
      *
-     * @param programs the programs that are wanted in them, as in {@link SystemOptions#program}; none for all that are found here
-     * @param narrator told which image cannot be built
+     * @param programs the binaries to build images for, see {@link SystemOptions#program}; empty for all installed ones
+     * @param narrator receives a message for each image that cannot be built
      */
     default List<Recipe> images(List<String> programs, Consumer<String> narrator) {
         return List.of();

@@ -24,150 +24,172 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The system of one run, with its settings. Made by its {@link SystemType}. Safe for several threads. */
+/** The system under test in one run, with its settings. Created by a {@link SystemType}. Thread-safe. */
 public interface TestedSystem extends Launcher {
-    /** As in {@link SystemType#name}. */
+    /** Returns the {@linkplain SystemType#name name of the system type}. */
     String name();
 
-    /** What is tested exactly, for the record: {@code software}, {@code version}, program or image, settings in force. */
+    /**
+     * Returns what is recorded about the system: {@code software}, {@code version}, the binary or image, and the
+     * effective settings.
+     */
     Map<String, String> description();
 
-    /** The image of its nodes in containers, when the system has chosen one that is taken as it is; otherwise {@link #recipe} makes one. */
+    /** Returns a prebuilt container image for the nodes. If empty, an image is built from {@link #recipe}. */
     default Optional<String> image() {
         return Optional.empty();
     }
 
     /**
-     * How the image of its nodes is made.
+     * Returns the specification for building the node image.
      *
-     * @param program the program that must be in it, as {@link #launch} names it; empty for the one that all nodes begin with
-     * @throws EnvironmentException when it cannot be made here
+     * @param program the binary to include, as named by {@link #launch}; empty for the one that nodes start with
+     * @throws EnvironmentException if the image cannot be built on this machine
      */
     default Recipe recipe(Optional<String> program) {
         throw new EnvironmentException(
-                name() + " does not say what its nodes need elsewhere; take --env local, or --env docker with --image");
+                name() + " does not define an image for its nodes; use --env local, or --env docker with --image");
     }
 
-    /** Why the monotonic clock of its nodes should be left alone, in one line, or empty when it can be changed. */
+    /** Returns a one-line reason if faults must not change the nodes' monotonic clock, otherwise empty. */
     default Optional<String> monotonicRefusal() {
         return Optional.empty();
     }
 
     /**
-     * Writes files that nodes and clients need into the run's directory, before the first node is started.
+     * Writes the files that nodes and clients need to the run directory. Called before the first node starts.
      *
-     * @throws io.schism.harness.environment.EnvironmentException when it cannot be written
+     * @throws io.schism.harness.environment.EnvironmentException if a file cannot be written
      */
     default void prepare(Path runDirectory) {}
 
-    /** Where its nodes live when it starts them itself; empty when they are what {@link #launch} describes. */
+    /**
+     * Returns the environment of a system that starts its own nodes. Empty if the harness starts them with
+     * {@link #launch}.
+     */
     default Optional<Environment> environment() {
         return Optional.empty();
     }
 
-    /** How many ports each node opens for peers that connect by plain TCP, see {@link io.schism.harness.environment.Site#peerPorts}; 0 for most. */
+    /**
+     * Returns how many plain TCP peer ports each node opens; 0 for most systems.
+     *
+     * @see io.schism.harness.environment.Site#peerPorts
+     */
     default int peerPorts() {
         return 0;
     }
 
-    /** The leader as most nodes see it, asked within the deadline, or empty. */
+    /** Returns the leader that most nodes report within the timeout, or empty if none does. */
     Optional<Node> leader(Environment environment, Duration deadline);
 
-    /** Whether its nodes say who leads. Otherwise {@link #leader} is a guess, for faults that want one. */
+    /**
+     * Returns whether nodes report their leader. If not, {@link #leader} is only a guess for faults that target the
+     * leader.
+     */
     default boolean knowsLeader() {
         return true;
     }
 
-    /** The role that a node has taken, when it says so in this line of its log. */
+    /** Parses a line of a node's log and returns the role change that it reports, if any. */
     default Optional<RoleTaken> roleTaken(String logLine) {
         return Optional.empty();
     }
 
-    /** What a node logs when it has installed a snapshot from its leader; empty when it says nothing of that. */
+    /** Returns the text that a node logs after installing a snapshot from the leader. Empty if it logs none. */
     default Optional<String> snapshotInstalled() {
         return Optional.empty();
     }
 
-    /** A role in a term. */
+    /** A node's transition to a role in a term. */
     record RoleTaken(Role role, long term) {}
 
-    /** Whether this node answers as a healthy member, asked within the deadline. */
+    /** Returns whether the node responds as a healthy member within the timeout. */
     boolean healthy(Environment environment, Node node, Duration deadline);
 
-    /** Why a node that is not healthy will never be, in one line; empty while it may still become so. */
+    /** Returns a one-line reason if an unhealthy node can never recover, otherwise empty. */
     default Optional<String> hopeless(Node node) {
         return Optional.empty();
     }
 
-    /** Impairs the traffic of its nodes: that of the environment, unless they talk in another way. */
+    /** Returns the control for network faults. Systems whose nodes bypass the environment's network override this. */
     default NetworkControl network(Environment environment) {
         return environment.network();
     }
 
     /**
-     * Called once, when the cluster is ready and the history has begun; what the system records by itself is to have the same times.
+     * Called once when the cluster is ready and the history starts, so that the system can align its own timestamps
+     * with the history.
      *
-     * @param nanos the time in the history now
+     * @param nanos the current history time, in nanoseconds
      */
     default void historyBegins(long nanos) {}
 
-    /** Called once, when all nodes are gone: ends what the system has open, and returns what judges the run beside the checkers of its workload. */
+    /**
+     * Releases the system's resources and returns checkers to run in addition to the workload's. Called once, after all
+     * nodes have stopped.
+     */
     default List<Checker> conclude() {
         return List.of();
     }
 
-    /** Changes who belongs to the cluster in this environment; empty when this system never can. */
+    /** Returns the control for membership changes, or empty if the system does not support them. */
     default Optional<MembershipControl> membership(Environment environment) {
         return Optional.empty();
     }
 
-    /** What operators can ask of running nodes in this environment; empty when this system never can. */
+    /** Returns the control for administrative operations, or empty if the system does not support them. */
     default Optional<AdminControl> admin(Environment environment) {
         return Optional.empty();
     }
 
-    /** Saves the state of nodes in this environment and puts them back to it; empty when this system never can. */
+    /** Returns the control for saving and restoring snapshots, or empty if the system does not support them. */
     default Optional<SnapshotControl> snapshots(Environment environment) {
         return Optional.empty();
     }
 
-    /** Changes the versions that nodes in this environment run; empty when this system never can. */
+    /** Returns the control for upgrades and downgrades, or empty if the system does not support them. */
     default Optional<UpgradeControl> upgrades(Environment environment) {
         return Optional.empty();
     }
 
-    /** Kills and pauses the API servers in front of its nodes; empty when this system never has any. */
+    /** Returns the control that kills and pauses API servers, or empty if the system never has any. */
     default Optional<ApiServerControl> apiServerControl() {
         return Optional.empty();
     }
 
-    /** What sessions of this system can do: interfaces such as {@link io.schism.workloads.client.Leases}. */
+    /** Returns the capability interfaces that sessions offer, such as {@link io.schism.workloads.client.Leases}. */
     Set<Class<?>> abilities();
 
     /**
-     * Opens a session with the node at this address. Opening does not fail when the node is down; its calls do. Only systems whose nodes have no
-     * addresses leave it out, and have {@link #stores} of their own.
+     * Opens a session to the node at this address. Succeeds even if the node is down; its calls fail instead. Systems
+     * whose nodes have no addresses override {@link #stores} instead.
      *
-     * @param callDeadline deadline of every call
+     * @param callDeadline timeout of each call
      */
     default Session session(InetSocketAddress address, Duration callDeadline) {
-        throw new IllegalStateException(name() + " has no addresses; its clients know where its nodes are");
+        throw new IllegalStateException(
+                name() + " cannot open a session by address; its clients locate the nodes themselves");
     }
 
-    /** Opens a session with one node that can look inside it, see {@link io.schism.workloads.client.Replica}. */
+    /**
+     * Opens a session for inspecting one node's internal state.
+     *
+     * @see io.schism.workloads.client.Replica
+     */
     default Session look(Environment environment, Node node, Duration callDeadline) {
         return session(environment.clientAddress(node), callDeadline);
     }
 
-    /** What clients may send beyond what every {@link PositionedStore} takes. */
+    /** Returns the optional {@link PositionedStore} features that clients may use. */
     default Set<PositionedStore.Extra> extras() {
         return Set.of();
     }
 
     /**
-     * Opens sessions for the clients of a run.
+     * Returns the session factory for the clients of a run.
      *
-     * @param callDeadline deadline of every call
+     * @param callDeadline timeout of each call
      */
     default Stores stores(Environment environment, Duration callDeadline) {
         return new PinnedStores<>(

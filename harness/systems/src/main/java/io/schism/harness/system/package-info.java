@@ -1,7 +1,7 @@
 /**
- * What is tested. A {@link io.schism.harness.system.SystemType} describes a system and makes a
- * {@link io.schism.harness.system.TestedSystem}, which knows how its nodes are started, when they are ready, who leads and how clients
- * talk to them. {@link io.schism.harness.system.OperatorClient} is for what operators do to a cluster.
+ * Systems under test. A {@link io.schism.harness.system.SystemType} describes a system and creates a
+ * {@link io.schism.harness.system.TestedSystem}, which defines how to start nodes, check their health, find the leader
+ * and connect clients. {@link io.schism.harness.system.OperatorClient} sends administrative requests.
  */
 @NullMarked
 package io.schism.harness.system;

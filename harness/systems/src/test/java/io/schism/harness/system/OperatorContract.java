@@ -27,15 +27,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * What an operator may do to a cluster in service, tried on three real nodes that live as long as the class; each test leaves the cluster as
- * it was.
+ * Contract tests for administrative operations. They share a real three-node cluster, and each test must restore its
+ * membership.
  */
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class OperatorContract {
-    /** For calls that must succeed, on a busy machine too. */
+    /** Timeout for calls that must succeed, even on a busy machine. */
     private static final Duration CALL = Duration.ofSeconds(20);
-    /** For calls that some node may not answer. */
+    /** Timeout for calls that may get no response. */
     private static final Duration QUESTION = Duration.ofSeconds(3);
 
     private static final Duration START = SharedCluster.READY;
@@ -71,7 +71,7 @@ public abstract class OperatorContract {
         membership.remove(leader);
         assertThat(membership.members()).hasSize(2).doesNotContain(leader);
         assertThat(membership.views())
-                .as("what each member knows by itself")
+                .as("each member's local view")
                 .isNotEmpty()
                 .doesNotContainKey(leader)
                 .containsValue(membership.members());
@@ -81,7 +81,7 @@ public abstract class OperatorContract {
         long bytes = membership.readmit(leader);
 
         assertThat(bytes).isGreaterThanOrEqualTo(discarded).isPositive();
-        assertThatThrownBy(() -> membership.discard(leader)).hasMessageContaining("is a member still");
+        assertThatThrownBy(() -> membership.discard(leader)).hasMessageContaining("is still a member");
         assertThat(environment.processes().state(leader)).isEqualTo(State.DEAD);
         environment.processes().start(leader);
         cluster.awaitReady();
@@ -110,7 +110,7 @@ public abstract class OperatorContract {
         cluster.awaitReady();
     }
 
-    /** Takes its time, so it is a test in one environment only. */
+    /** Checks that a member cannot be removed without a quorum. Slow, so only one subclass runs it. */
     protected final void seesNothingChangedWithoutAMajority() {
         Node leader = cluster.awaitReady();
         List<Node> others = environment.nodes().stream()
@@ -120,7 +120,7 @@ public abstract class OperatorContract {
         try {
             assertThatThrownBy(() -> membership.remove(others.get(0)))
                     .isInstanceOf(FaultException.class)
-                    .hasMessageContaining("did not agree to removing " + others.get(0));
+                    .hasMessageContaining("the cluster failed to remove " + others.get(0));
         } finally {
             others.forEach(environment.processes()::start);
         }
@@ -137,17 +137,17 @@ public abstract class OperatorContract {
                 .orElseThrow();
 
         Await.until(next + " leads", START, () -> {
-            // Ratis learns how far a follower is only from answers to new entries. If the last answer was lost, an idle
-            // leader never takes that follower for up to date.
+            // Ratis updates a follower's match index only from responses to new entries. If the last response was lost,
+            // an idle leader never considers that follower up to date.
             put("busy", "1");
             try {
                 admin.transferLeadership(next);
             } catch (FaultException refused) {
-                // on a busy machine the election may fail, and another node may lead for a while
+                // On a busy machine the election can fail, and another node may lead for a while.
             }
             return system.leader(environment, QUESTION).filter(next::equals);
         });
-        assertThatThrownBy(() -> admin.transferLeadership(next)).hasMessageContaining("leads already");
+        assertThatThrownBy(() -> admin.transferLeadership(next)).hasMessageContaining("is already the leader");
     }
 
     @Test
@@ -167,7 +167,7 @@ public abstract class OperatorContract {
         assertThat(read(environment.nodes().get(2), "old")).contains("v19");
     }
 
-    /** What nodes say they did, as a pattern. */
+    /** Returns a regular expression for the expected result of the action. */
     protected abstract String answer(Action action);
 
     private void put(String key, String value) {

@@ -33,16 +33,16 @@ final class ReadinessTest {
     void anEnvironmentThatHangsIsNotWaitedFor() {
         assertThatThrownBy(() -> await(node -> hang()))
                 .isInstanceOf(EnvironmentException.class)
-                .hasMessageStartingWith("silent is not ready after 2 s: [n1, n2] do not answer");
+                .hasMessageStartingWith("silent is not ready after 2 s: no response from n1, n2");
 
-        assertThat(asked).as("questions open at the same time, one a node").hasValue(2);
+        assertThat(asked).as("queries in flight, one per node").hasValue(2);
         never.countDown();
     }
 
     @Test
     void aDeathIsToldThoughTheEnvironmentSaysNothingOfAnother() {
         assertThatThrownBy(() -> await(node -> node.equals(N1) ? hang() : State.DEAD))
-                .hasMessageStartingWith("n2 has ended before silent was ready\nthe end of its log:\nlog of n2");
+                .hasMessageStartingWith("n2 exited before silent was ready\nlast lines of its log:\nlog of n2");
         never.countDown();
     }
 

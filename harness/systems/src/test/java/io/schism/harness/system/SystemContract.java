@@ -47,13 +47,15 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What every system promises to the harness, tried on three real nodes that live as long as the class: each test uses keys of its own. */
+/**
+ * Contract tests that every system must pass. They share a real three-node cluster, and each test uses its own keys.
+ */
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class SystemContract {
-    /** For calls that must succeed, on a busy machine too. */
+    /** Timeout for calls that must succeed, even on a busy machine. */
     protected static final Duration CALL = Duration.ofSeconds(20);
-    /** For calls that some node may not answer. */
+    /** Timeout for calls that may get no response. */
     private static final Duration QUESTION = Duration.ofSeconds(3);
 
     protected static final Duration START = SharedCluster.READY;
@@ -89,7 +91,7 @@ public abstract class SystemContract {
                 .orElseThrow();
     }
 
-    /** Both directions of every link of this node to the others; clients still reach it. */
+    /** Returns the links between this node and its peers, in both directions. Client links are not included. */
     protected List<Link> linksOf(Node node) {
         return environment.nodes().stream()
                 .filter(other -> !other.equals(node))
@@ -109,7 +111,7 @@ public abstract class SystemContract {
                 long second = store.put(key, "b");
 
                 assertThat(second).isGreaterThan(first);
-                for (int i = 0; i < 12; i++) { // reads of different shape take turns
+                for (int i = 0; i < 12; i++) { // the client rotates through several kinds of read
                     assertThat(store.get(key)).contains(new Versioned("b", 2, second));
                 }
                 assertThat(store.compareAndSet(key, "a", "c")).isFalse();
@@ -202,7 +204,7 @@ public abstract class SystemContract {
                 environment.processes().resume(paused);
             }
             succeeds("the resumed node serves", START, () -> store.put("k", "after"));
-            // what timed out was not undone: it may even be applied after what came later
+            // The timed-out write is indeterminate: it may even be applied after the later write.
             assertThat(store.get("k")).map(Versioned::value).get().isIn("after", "late");
         }
     }
@@ -328,7 +330,8 @@ public abstract class SystemContract {
             for (int node = 0; node < 3; node++) {
                 try (Session each = stores.open(node)) {
                     Replica replica = each.ability(Replica.class).orElseThrow();
-                    digests.add(Await.until("the node comes to " + position, START, () -> replica.digest(position)));
+                    digests.add(Await.until(
+                            "the node reaches revision " + position, START, () -> replica.digest(position)));
                     Standing standing = replica.standing();
                     terms.add(standing.term());
                     leaders += standing.leads() ? 1 : 0;
@@ -351,7 +354,7 @@ public abstract class SystemContract {
             try {
                 system.admin(environment).orElseThrow().transferLeadership(next);
             } catch (FaultException notYet) {
-                // a busy machine may hold an election just now
+                // On a busy machine an election may be in progress.
             }
             return system.leader(environment, QUESTION).filter(next::equals);
         });
@@ -367,7 +370,7 @@ public abstract class SystemContract {
                 .contains("a snapshot");
     }
 
-    /** Retries what throws a {@link StoreException} until it does not. */
+    /** Retries the action until it no longer throws {@link StoreException}. */
     protected static <T> T succeeds(String what, Duration within, Supplier<T> action) {
         return Await.until(what, within, () -> {
             try {

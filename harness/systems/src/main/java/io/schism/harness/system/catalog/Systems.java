@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
-/** The systems that can be tested. A new one of Schism's own is a line here; others are found on the class path by {@link ServiceLoader}. */
+/**
+ * Registry of the systems that can be tested. Built-in systems are listed here; others are discovered with
+ * {@link ServiceLoader}.
+ */
 public final class Systems {
     private static final List<SystemType> SHIPPED = List.of(
             new RaftType(), // the default
@@ -22,17 +25,21 @@ public final class Systems {
 
     private Systems() {}
 
-    /** From now on these can be tested, too: systems of the user's own. */
+    /** Registers the user's own systems, replacing any registered earlier. */
     public static void add(List<SystemType> own) {
         added = List.copyOf(own);
     }
 
-    /** Those of {@link #add}. */
+    /** Returns the systems registered with {@link #add}. */
     public static List<SystemType> added() {
         return added;
     }
 
-    /** The workload of this name, whichever system has it; throws an {@link IllegalArgumentException} of one line when none has. */
+    /**
+     * Returns the workload with the given name from any system.
+     *
+     * @throws IllegalArgumentException if no system has it
+     */
     public static SessionWorkload workload(String name) {
         return all().stream()
                 .flatMap(type -> type.workloads().stream())
@@ -41,12 +48,12 @@ public final class Systems {
                 .orElseGet(() -> Workloads.named(name));
     }
 
-    /** Those that come with Schism, the default first. */
+    /** Returns the built-in systems, starting with the default. */
     public static List<SystemType> shipped() {
         return SHIPPED;
     }
 
-    /** All of them, the shipped ones first. */
+    /** Returns all systems, starting with the built-in ones. */
     public static List<SystemType> all() {
         return Stream.of(
                         SHIPPED.stream(),
@@ -56,21 +63,21 @@ public final class Systems {
                 .toList();
     }
 
-    /** What {@code --system} takes. */
+    /** Returns the names that {@code --system} accepts. */
     public static List<String> names() {
         return all().stream().map(SystemType::name).toList();
     }
 
     /**
-     * The one of this name.
+     * Returns the system with the given name or alias.
      *
-     * @throws IllegalArgumentException when there is none, in one line with those that there are
+     * @throws IllegalArgumentException if there is none; the message lists the known systems
      */
     public static SystemType named(String name) {
         return all().stream()
                 .filter(type -> type.name().equals(Aliases.resolve(Aliases.Kind.SYSTEM, name)))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "--system " + name + " is not known; it is one of " + String.join(", ", names())));
+                        "--system " + name + " is not known; choose one of " + String.join(", ", names())));
     }
 }

@@ -43,10 +43,10 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
- * A certificate authority for one run. Its own key is never written to disk. Keys are P-256: every TLS library knows it, and one takes a
- * millisecond. Safe for several threads.
+ * A certificate authority for one run. Its private key is never written to disk. Keys use P-256, which every TLS
+ * library supports and which takes about a millisecond to generate. Thread-safe.
  *
- * <p>Certificates are valid from ten years ago for twenty years, so that a fault which sets a node's clock does not make them expire.
+ * <p>Certificates are valid from ten years ago until ten years from now, so that clock faults do not invalidate them.
  */
 public final class CertificateAuthority {
     private static final Duration VALID = Duration.ofDays(3650);
@@ -61,7 +61,7 @@ public final class CertificateAuthority {
         this.self = self;
     }
 
-    /** A new authority; nobody trusts it yet. */
+    /** Creates an authority with a new self-signed certificate. */
     public static CertificateAuthority create() {
         X500Name name = new X500Name("CN=schism run");
         KeyPair pair = keys();
@@ -69,21 +69,23 @@ public final class CertificateAuthority {
                 name, new Identity(sign(name, pair, name, pair, List.of(), true), pair.getPrivate()));
     }
 
-    /** The certificate that clients and members trust. */
+    /** Returns the CA certificate that clients and members trust. */
     public X509Certificate certificate() {
         return self.certificate();
     }
 
-    /** The same as text. */
+    /** Returns the CA certificate in PEM format. */
     public String certificatePem() {
         return self.certificatePem();
     }
 
     /**
-     * A certificate for servers and clients in one, because etcd dials itself with its server certificate.
+     * Issues a certificate for both server and client authentication, because etcd connects to itself with its server
+     * certificate.
      *
-     * @param commonName the name in the certificate
-     * @param hosts names and addresses that it is dialled at and dials from; none for a client that may dial from anywhere
+     * @param commonName the subject's common name
+     * @param hosts host names and IP addresses for the subject alternative name; empty for a client that may connect
+     *     from anywhere
      */
     public Identity issue(String commonName, List<String> hosts) {
         KeyPair pair = keys();
@@ -92,9 +94,9 @@ public final class CertificateAuthority {
     }
 
     /**
-     * For connections to servers with a certificate of this authority.
+     * Returns a TLS context that trusts servers certified by this authority.
      *
-     * @param client who connects; empty where nobody asks
+     * @param client the client's identity, or empty if the server does not authenticate clients
      */
     public SSLContext context(Optional<Identity> client) {
         try {
@@ -113,7 +115,7 @@ public final class CertificateAuthority {
             context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this Java cannot do TLS: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot initialize TLS on this JVM: " + e.getMessage(), e);
         }
     }
 
@@ -124,7 +126,7 @@ public final class CertificateAuthority {
             return generator.generateKeyPair();
         } catch (NoSuchAlgorithmException | InvalidAlgorithmParameterException e) {
             throw new IllegalStateException(
-                    "this Java has no elliptic curves; use one with the module jdk.crypto.ec", e);
+                    "this JVM does not support elliptic curve keys; use one that includes the jdk.crypto.ec module", e);
         }
     }
 
@@ -149,7 +151,7 @@ public final class CertificateAuthority {
                     .getCertificate(
                             builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuing.getPrivate())));
         } catch (IOException | OperatorCreationException | GeneralSecurityException e) {
-            throw new IllegalStateException("cannot make the certificate of " + subject, e);
+            throw new IllegalStateException("cannot create a certificate for " + subject, e);
         }
     }
 
@@ -177,16 +179,16 @@ public final class CertificateAuthority {
     /**
      * A certificate and its private key.
      *
-     * @param certificate public
-     * @param key private
+     * @param certificate the public certificate
+     * @param key the matching private key
      */
     public record Identity(X509Certificate certificate, PrivateKey key) {
-        /** The certificate as text (RFC 7468). */
+        /** Returns the certificate in PEM format (RFC 7468). */
         public String certificatePem() {
             return pem(certificate);
         }
 
-        /** The key as text, in PKCS #8. */
+        /** Returns the private key as PEM-encoded PKCS #8. */
         public String keyPem() {
             return pem("PRIVATE KEY", key.getEncoded());
         }
@@ -195,7 +197,7 @@ public final class CertificateAuthority {
             try {
                 return pem("CERTIFICATE", certificate.getEncoded());
             } catch (CertificateEncodingException e) {
-                throw new IllegalStateException("a certificate that was just made cannot be encoded", e);
+                throw new IllegalStateException("cannot encode the generated certificate", e);
             }
         }
 

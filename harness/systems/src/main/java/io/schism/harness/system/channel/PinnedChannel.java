@@ -37,11 +37,15 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Calls one node only, on a connection that all share who call it. One attempt a call: gRPC's retry policy and its transparent retries are off, no call waits for a
- * connection that has failed, and each has a deadline. Safe for several threads.
+ * A gRPC channel pinned to one node, over a connection shared with other channels to that node. Each call is attempted
+ * once: gRPC's retry policy and transparent retries are disabled, calls fail fast on a broken connection, and every
+ * call has a deadline. Thread-safe.
  */
 public final class PinnedChannel implements OperatorClient.Connection {
-    /** Kept in a field, because Java forgets the level of a logger that nobody references. gRPC logs its own start at INFO. */
+    /**
+     * Silences gRPC's INFO messages at startup. The strong reference keeps the logger, and its level, from being
+     * garbage collected.
+     */
     private static final Logger GRPC = Logger.getLogger("io.grpc");
 
     static {
@@ -52,7 +56,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
     private final ManagedChannel channel;
     private final Duration deadline;
     private final Function<Status, Kind> errors;
-    /** Ends all calls of this channel, and no others on the connection. */
+    /** Cancels the calls of this channel without affecting other channels on the same connection. */
     private final Context.CancellableContext calls = Context.ROOT.withCancellation();
 
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -65,24 +69,24 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     /**
-     * Opens a channel in plain text; it connects at the first call.
+     * Opens a plaintext channel, which connects on the first call.
      *
-     * @param address the node as the harness reaches it
-     * @param deadline deadline of every call
-     * @param errors what the statuses of the node mean for a call that may have reached it; decides by code, and by text only where codes
-     *     are equal
+     * @param address the node's address as seen from the harness
+     * @param deadline timeout of each call
+     * @param errors classifies the status of a call that may have reached the node; should use the status code, and the
+     *     text only to distinguish errors that share a code
      */
     public static PinnedChannel open(InetSocketAddress address, Duration deadline, Function<Status, Kind> errors) {
         return open(address, deadline, errors, Optional.empty());
     }
 
-    /** As {@link #open(InetSocketAddress, Duration, Function)}, with TLS when there is a context. */
+    /** Opens a channel like {@link #open(InetSocketAddress, Duration, Function)}, with TLS if a context is given. */
     public static PinnedChannel open(
             InetSocketAddress address, Duration deadline, Function<Status, Kind> errors, Optional<SslContext> tls) {
         return new PinnedChannel(SharedConnection.join(address, tls), deadline, errors);
     }
 
-    /** What gRPC itself reports, for nodes that put their own errors into their replies. */
+    /** Classifies gRPC transport errors, for systems that report their own errors in the response body. */
     public static Kind transportError(Status status) {
         return switch (status.getCode()) {
             case DEADLINE_EXCEEDED -> Kind.TIMEOUT;
@@ -93,9 +97,10 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     /**
-     * Makes one attempt.
+     * Makes a unary call, without retries.
      *
-     * @throws StoreException when it does not end well; its kind is {@link Kind#NOT_SENT} exactly when no byte of it can have left
+     * @throws StoreException if the call fails; its kind is {@link Kind#NOT_SENT} only if the request was certainly
+     *     never sent
      */
     public <Q, A> A call(MethodDescriptor<Q, A> method, Q request) {
         return attempt(options -> ClientCalls.blockingUnaryCall(channel, method, options, request));
@@ -115,9 +120,9 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     /**
-     * Makes one attempt at each of these requests, all at the same time, and waits for all of them.
+     * Sends all requests concurrently, without retries, and waits for their responses.
      *
-     * @param failed answers for a request that did not end well, or throws what it is given
+     * @param failed returns a substitute response for a failed request, or throws
      */
     public <Q, A> List<A> callAll(MethodDescriptor<Q, A> method, List<Q> requests, Function<StoreException, A> failed) {
         hasten();
@@ -160,17 +165,17 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     /**
-     * Opens a stream in both directions. It has no deadline of its own; cancelling what is returned ends it.
+     * Opens a bidirectional stream without a deadline. Cancel the returned observer to close it.
      *
-     * @param onMessage told every message of the node, on a thread that serves other calls too, so it must not wait
-     * @param onEnd told once, when the stream ends for whatever reason; must not wait either
+     * @param onMessage receives each message on a shared I/O thread; must not block
+     * @param onEnd called once when the stream ends for any reason; must not block
      */
     public <Q, A> ClientCallStreamObserver<Q> stream(
             MethodDescriptor<Q, A> method, Consumer<A> onMessage, Consumer<StoreException> onEnd) {
         return stream(method, Map.of(), onMessage, onEnd);
     }
 
-    /** The same with these headers. */
+    /** Opens a bidirectional stream with the given request headers. */
     public <Q, A> ClientCallStreamObserver<Q> stream(
             MethodDescriptor<Q, A> method,
             Map<String, String> headers,
@@ -210,12 +215,12 @@ public final class PinnedChannel implements OperatorClient.Connection {
 
             @Override
             public void onCompleted() {
-                onEnd.accept(new StoreException(Kind.UNAVAILABLE, "the node has ended the stream", null));
+                onEnd.accept(new StoreException(Kind.UNAVAILABLE, "the server closed the stream", null));
             }
         };
     }
 
-    /** Makes one attempt at a call that is answered by many messages, and collects them. */
+    /** Makes a server-streaming call, without retries, and returns all its messages. */
     public <Q, A> List<A> collect(MethodDescriptor<Q, A> method, Q request) {
         return attempt(options -> {
             List<A> answers = new ArrayList<>();
@@ -225,14 +230,14 @@ public final class PinnedChannel implements OperatorClient.Connection {
         });
     }
 
-    /** Deadline of every call. */
+    /** Returns the timeout of each call. */
     public Duration deadline() {
         return deadline;
     }
 
     /**
-     * gRPC waits up to two minutes before it dials a node again that has refused, so a node that was restarted would look dead for as long.
-     * This makes it dial again at the next call. The call itself still fails at once.
+     * Makes gRPC reconnect immediately. Its backoff grows to two minutes, during which a restarted node would appear to
+     * be down. The current call still fails fast.
      */
     private void hasten() {
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
@@ -246,7 +251,7 @@ public final class PinnedChannel implements OperatorClient.Connection {
         return status.getCode() + (text.isEmpty() ? "" : ": " + (end < 0 ? text : text.substring(0, end)));
     }
 
-    /** Ends all calls. */
+    /** Cancels all calls of this channel. */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
@@ -256,14 +261,14 @@ public final class PinnedChannel implements OperatorClient.Connection {
     }
 
     /**
-     * Knows whether a call can have left this machine. gRPC creates a stream only on a connection that is ready, and writes nothing before.
-     * So a call without a stream was never sent. A call with one may have been, although it failed and although its frames were still
-     * queued. For one call; safe for several threads.
+     * Tracks whether one call may have been sent. gRPC creates a stream only on a ready connection and writes nothing
+     * before that, so a call without a stream was never sent. A call with a stream may have been sent, even if it
+     * failed while its frames were still queued. Thread-safe.
      */
     private static final class Departure extends ClientStreamTracer.Factory {
         private volatile boolean possible;
 
-        /** False only when the request certainly never left. */
+        /** Returns false only if the request was certainly never sent. */
         boolean possible() {
             return possible;
         }

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One connection to a node for all who talk to it. With one for each client, connections take more of the processor than requests do.
- * Safe for several threads.
+ * A reference-counted connection shared by all clients of one node. With one connection per client, connection handling
+ * would use more CPU than the requests. Thread-safe.
  */
 final class SharedConnection {
-    /** Where new users join; guarded by itself. */
+    /** The connection that new users receive for each peer. Guarded by itself. */
     private static final Map<Peer, SharedConnection> NEWEST = new HashMap<>();
 
     private final Peer peer;
@@ -36,7 +36,7 @@ final class SharedConnection {
         this.channel = peer.channel();
     }
 
-    /** Each user has to {@link #leave}. */
+    /** Acquires the connection to a node. The caller must release it with {@link #leave}. */
     static SharedConnection join(InetSocketAddress address, Optional<SslContext> tls) {
         synchronized (NEWEST) {
             SharedConnection connection = NEWEST.computeIfAbsent(new Peer(address, tls), SharedConnection::new);
@@ -50,8 +50,8 @@ final class SharedConnection {
     }
 
     /**
-     * A call was not answered in time. After a partition, TCP may wait for seconds before it tries again on an old connection, so whoever
-     * joins from now on gets a new one.
+     * Stops handing this connection to new users, because a call timed out. After a partition heals, TCP retransmission
+     * backoff can stall an existing connection for seconds.
      */
     void doubt() {
         synchronized (NEWEST) {
@@ -59,7 +59,7 @@ final class SharedConnection {
         }
     }
 
-    /** The last user closes the connection. */
+    /** Releases the connection, and closes it if this was the last user. */
     void leave() {
         synchronized (NEWEST) {
             users--;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.schism.workloads.client.KeyValue.Versioned;
 
-/** Keys and values as etcd has them. */
+/** Converts keys and values to and from etcd's wire types. */
 final class Bytes {
     private Bytes() {}
 
@@ -12,7 +12,7 @@ final class Bytes {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** The first key after all keys with this prefix, which is how etcd takes a prefix. */
+    /** Returns the {@code range_end} for a prefix query: the first key after all keys with this prefix. */
     static ByteString afterPrefix(String prefix) {
         byte[] end = of(prefix).toByteArray();
         for (int i = end.length - 1; i >= 0; i--) {
@@ -21,7 +21,7 @@ final class Bytes {
                 return ByteString.copyFrom(end, 0, i + 1);
             }
         }
-        // no key comes after: a single zero byte means "to the end"
+        // The prefix has no successor. A single zero byte means "to the end of the keyspace".
         return ByteString.copyFrom(new byte[] {0});
     }
 

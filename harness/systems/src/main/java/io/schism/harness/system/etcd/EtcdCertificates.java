@@ -27,21 +27,21 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The certificates of one run: an authority, one certificate for clients, and two for each member, towards clients and towards peers. They
- * are files in the run's directory that only their owner can read. Safe for several threads.
+ * The TLS certificates of one run: a CA, one client certificate, and a server and a peer certificate for each member.
+ * They are written to the run directory, readable only by their owner. Thread-safe.
  */
 final class EtcdCertificates {
     private static final String LOOPBACK = "127.0.0.1";
 
     private final CertificateAuthority authority = CertificateAuthority.create();
-    /** Names no hosts: etcd would compare them with the address a client dials from, and that can be any. */
+    /** Has no host names, because etcd would check them against the client's source address, which can be anything. */
     private final Identity client = authority.issue("client", List.of());
 
     private final SslContext clients = context(authority.certificate(), client);
     private final Map<Node, List<Path>> files = new ConcurrentHashMap<>();
     private volatile @Nullable Path folder;
 
-    /** What the harness' own channels use. */
+    /** Returns the TLS context for the harness's gRPC channels. */
     SslContext clients() {
         return clients;
     }
@@ -50,19 +50,19 @@ final class EtcdCertificates {
         SslContextBuilder builder =
                 SslContextBuilder.forClient().trustManager(authority).keyManager(client.key(), client.certificate());
         try {
-            // The JDK's own provider, so that no native library has to fit the machine.
+            // Use the JDK provider, which needs no platform-specific native library.
             return GrpcSslContexts.configure(builder, SslProvider.JDK).build();
         } catch (SSLException e) {
-            throw new IllegalStateException("this Java cannot do TLS as gRPC needs it: " + e.getMessage(), e);
+            throw new IllegalStateException("cannot initialize TLS for gRPC on this JVM: " + e.getMessage(), e);
         }
     }
 
-    /** The same for HTTP. */
+    /** Returns the socket factory for the harness's HTTPS requests. */
     SSLSocketFactory sockets() {
         return authority.context(Optional.of(client)).getSocketFactory();
     }
 
-    /** Writes the authority's and the client's files, with which one can look at the cluster with {@code etcdctl}, too. */
+    /** Writes the CA and client files. They also let the user inspect the cluster with {@code etcdctl}. */
     void writeTo(Path directory) {
         Path made = directory.toAbsolutePath();
         write(made.resolve("ca.pem"), authority.certificatePem());
@@ -71,12 +71,12 @@ final class EtcdCertificates {
         folder = made;
     }
 
-    /** The files that a member reads; written when it is first asked for. */
+    /** Returns the certificate and key files of a member, writing them on first use. */
     List<Path> files(Site site) {
         return files.computeIfAbsent(site.node(), node -> written(site));
     }
 
-    /** The flags that tell a member to use them. */
+    /** Returns the flags that configure a member with its certificates. */
     List<String> flags(Site site) {
         List<Path> all = files(site);
         List<String> flags = new ArrayList<>();
@@ -94,9 +94,9 @@ final class EtcdCertificates {
     private List<Path> written(Site site) {
         Path here = folder;
         if (here == null) {
-            throw new IllegalStateException("prepare the system with a directory before its nodes are started");
+            throw new IllegalStateException("prepare() must be called before nodes are started");
         }
-        // Peers come from the announced address, or, through the proxies, from loopback; clients always dial loopback.
+        // Peers connect from the advertised address, or from loopback when proxied. Clients always connect to loopback.
         List<String> hosts = List.of(LOOPBACK, "localhost", site.announcedHost());
         List<Path> all = new ArrayList<>(List.of(here.resolve("ca.pem")));
         for (String role : List.of("server", "peer")) {
@@ -108,7 +108,7 @@ final class EtcdCertificates {
         return List.copyOf(all);
     }
 
-    /** Creates the file with its permissions, so that others can never read it. */
+    /** Creates the file with owner-only permissions before writing, so that it is never readable by others. */
     private static Path write(Path file, String text) {
         try {
             Path parent = file.getParent();
@@ -118,7 +118,7 @@ final class EtcdCertificates {
             Files.createFile(file, permissions("rw-------"));
             return Files.writeString(file, text);
         } catch (FileAlreadyExistsException e) {
-            throw new EnvironmentException(file + " is there already; a run needs a directory of its own", e);
+            throw new EnvironmentException(file + " already exists; each run needs its own directory", e);
         } catch (IOException e) {
             throw new EnvironmentException("cannot write " + file + " (" + e + "); make its directory writable", e);
         }

@@ -23,8 +23,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Makes a cluster of 3.6 or later ready for members of the minor version before (etcd's documentation, "Downgrading etcd clusters"). jetcd's classes
- * are older than that, so requests and answers are read and written by the numbers of their fields in {@code rpc.proto}.
+ * Prepares a cluster of etcd 3.6 or later for a downgrade to the previous minor version (see "Downgrading etcd
+ * clusters" in the etcd documentation). jetcd's stubs predate the Downgrade API, so messages are encoded by their field
+ * numbers in {@code rpc.proto}.
  */
 final class EtcdDowngrade {
     private static final int ENABLE = 1;
@@ -32,7 +33,7 @@ final class EtcdDowngrade {
     private static final int STORAGE_VERSION = 11;
     private static final int DOWNGRADE_INFO = 13;
 
-    /** The cluster's version follows an upgrade after a few seconds, and before that there is nothing to turn back. */
+    /** The cluster version lags an upgrade by a few seconds, and etcd rejects a downgrade until it has caught up. */
     private static final Duration ACCEPTED = Duration.ofSeconds(12);
 
     private static final Duration READY = Duration.ofSeconds(10);
@@ -52,13 +53,14 @@ final class EtcdDowngrade {
     }
 
     /**
-     * Asks for it, and waits until all members have changed their data.
+     * Enables the downgrade and waits until all members have migrated their storage.
      *
-     * @throws FaultException when the cluster does not agree, or a member does not get ready; then it is cancelled
+     * @throws FaultException if the cluster rejects the downgrade, or if a member does not migrate in time, in which
+     *     case the downgrade is cancelled
      */
     void enable(EtcdVersion target) {
         String minor = target.major() + "." + target.minor();
-        operator.agree("a downgrade to " + minor, ACCEPTED, channel -> {
+        operator.agree("enable a downgrade to " + minor, ACCEPTED, channel -> {
             if (!underWay(EtcdMembers.status(channel))) {
                 call(channel, ENABLE, minor);
             }
@@ -73,15 +75,18 @@ final class EtcdDowngrade {
         if (storage.size() < operator.sites().size()
                 || !storage.values().stream().allMatch(version -> version.startsWith(minor + "."))) {
             FaultException late = new FaultException("not all members are ready for a downgrade to " + minor
-                    + "; the versions of their data are " + storage);
+                    + "; their storage versions are " + storage);
             FaultException.undo(late, this::cancel);
             throw late;
         }
     }
 
-    /** Ends it, if it is under way. A member answers this with yes even if the others did not agree, so it is asked for its status too. */
+    /**
+     * Cancels the downgrade if one is in progress. A member reports success even if the cancellation was not committed,
+     * so its status is checked as well.
+     */
     void cancel() {
-        operator.agree("the end of a downgrade", ACCEPTED, channel -> {
+        operator.agree("cancel the downgrade", ACCEPTED, channel -> {
             try {
                 call(channel, CANCEL, "");
             } catch (StoreException e) {
@@ -90,7 +95,7 @@ final class EtcdDowngrade {
                 }
             }
             if (underWay(EtcdMembers.status(channel))) {
-                throw new StoreException(Kind.OTHER, "the downgrade goes on", null);
+                throw new StoreException(Kind.OTHER, "the downgrade is still in progress", null);
             }
             return true;
         });
@@ -121,7 +126,7 @@ final class EtcdDowngrade {
                                 UnknownFieldSet.parseFrom(info).getField(1).getVarintList();
                         return enabled.contains(1L);
                     } catch (InvalidProtocolBufferException e) {
-                        throw new StoreException(Kind.OTHER, "the member's status cannot be read: " + e, e);
+                        throw new StoreException(Kind.OTHER, "cannot parse the member's status: " + e, e);
                     }
                 })
                 .isPresent();

@@ -5,10 +5,12 @@ import io.schism.workloads.client.StoreException.Kind;
 import java.util.Objects;
 
 /**
- * What etcd's statuses mean, by code, and by text only where two errors share a code. The table is that of Jepsen's etcd tests.
+ * Classifies etcd's gRPC errors by status code, and by text only where two errors share a code. The classification
+ * follows Jepsen's etcd tests.
  *
- * <p>A request that gets "too many requests" was refused before it was proposed; etcd declares {@code RESOURCE_EXHAUSTED} for that, and sends
- * {@code UNKNOWN}. With "database space exceeded" the write has been applied. An unexpected code is {@link Kind#OTHER}, never a failure.
+ * <p>"too many requests" means that the request was rejected before it was proposed; etcd declares it as
+ * {@code RESOURCE_EXHAUSTED} but sends {@code UNKNOWN}. With "database space exceeded", the write has been applied.
+ * Unexpected codes map to {@link Kind#OTHER}, which is indeterminate.
  */
 final class EtcdErrors {
     private EtcdErrors() {}
@@ -16,7 +18,7 @@ final class EtcdErrors {
     static Kind kindOf(Status status) {
         String text = Objects.requireNonNullElse(status.getDescription(), "");
         if (text.equals("etcdserver: rpc not supported for learner")) {
-            return Kind.NOT_LEADER; // refused before it was proposed; the code is another one from 3.6 on
+            return Kind.NOT_LEADER; // rejected before it was proposed; the status code changed in 3.6
         }
         if (status.getCode() == Status.Code.UNKNOWN && text.equals("channel closed")) {
             return Kind.UNAVAILABLE; // grpc-java's Netty transport reports a lost connection this way

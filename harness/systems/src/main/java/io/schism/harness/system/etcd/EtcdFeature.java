@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The feature gates of etcd's members. Some were flags of their own before 3.6. A member does not start with a gate that it does not know. */
+/** etcd's feature gates, some of which were separate flags before 3.6. A member fails to start with an unknown gate. */
 enum EtcdFeature {
     COMPACT_HASH_CHECK("CompactHashCheck", 6, "compact-hash-check-enabled"),
     FAST_LEASE_KEEP_ALIVE("FastLeaseKeepAlive", 7, ""),
@@ -23,9 +23,11 @@ enum EtcdFeature {
     private final String flag;
 
     /**
-     * @param gate as etcd writes it
-     * @param minor the 3.x that has the gate first
-     * @param flag its name as a flag, without {@code experimental-}; empty when it was none
+     * Defines a feature gate.
+     *
+     * @param gate etcd's name for the gate
+     * @param minor the first 3.x minor version that has the gate
+     * @param flag the former flag, without the {@code experimental-} prefix; empty if there was none
      */
     EtcdFeature(String gate, int minor, String flag) {
         this.gate = gate;
@@ -34,9 +36,9 @@ enum EtcdFeature {
     }
 
     /**
-     * Reads {@code FastLeaseKeepAlive=false,InitialCorruptCheck=true}, as etcd's own flag takes them.
+     * Parses the syntax of etcd's own flag, such as {@code FastLeaseKeepAlive=false,InitialCorruptCheck=true}.
      *
-     * @throws IllegalArgumentException for a gate that no version has, or another value
+     * @throws IllegalArgumentException if a gate is unknown or a value is not {@code true} or {@code false}
      */
     static Map<EtcdFeature, Boolean> parse(String text) {
         Map<EtcdFeature, Boolean> gates = new LinkedHashMap<>();
@@ -46,25 +48,25 @@ enum EtcdFeature {
                     .filter(each -> each.gate.equals(sides[0]))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException("--set feature-gates has no gate '" + sides[0]
-                            + "'; the gates are "
+                            + "'; choose one of "
                             + Arrays.stream(values()).map(each -> each.gate).collect(Collectors.joining(", "))));
             if (sides.length < 2 || !sides[1].matches("true|false")) {
-                throw new IllegalArgumentException(
-                        "--set feature-gates says '" + part + "'; write " + feature.gate + "=true or =false");
+                throw new IllegalArgumentException("--set feature-gates has an invalid entry '" + part + "'; write "
+                        + feature.gate + "=true or =false");
             }
             gates.put(feature, Boolean.valueOf(sides[1]));
         }
         return gates;
     }
 
-    /** That of a flag of earlier versions, whose name is given without {@code experimental-}. */
+    /** Returns the gate that replaced a flag, given without its {@code experimental-} prefix. */
     static Optional<EtcdFeature> ofFlag(String name) {
         return Arrays.stream(values())
                 .filter(each -> !name.isEmpty() && each.flag.equals(name))
                 .findFirst();
     }
 
-    /** The flag that switches it in this version, or empty where there is no such thing. */
+    /** Returns the flag that sets this feature in the given version, or empty if that version lacks the feature. */
     Optional<String> flag(EtcdVersion version, String value) {
         if (version.atLeast(3, minor)) {
             return Optional.of("--feature-gates=" + gate + "=" + value);

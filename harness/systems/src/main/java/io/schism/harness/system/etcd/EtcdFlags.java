@@ -12,16 +12,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The command line of a member. Differences between the versions of etcd belong here. */
+/** Builds a member's command line, and handles the differences in flags between etcd versions. */
 final class EtcdFlags {
-    /** The token of every cluster; a restored snapshot needs the same. */
+    /** The initial cluster token. Restoring a snapshot must use the same token. */
     static final String TOKEN = "schism";
 
     private static final EtcdVersion FIRST_WITH_CATCH_UP = new EtcdVersion(3, 5, "3.5.14");
 
     private static final Pattern FLAG = Pattern.compile("--?(?:experimental-)?([a-z0-9-]+)(?:=(.*))?");
 
-    /** Flags with {@code experimental-} before their names in 3.5. 3.6 takes them with and without it, 3.7 only without. */
+    /**
+     * Flags that need the {@code experimental-} prefix in 3.5. Version 3.6 accepts both spellings, and 3.7 only the
+     * plain one.
+     */
     private static final Set<String> ONCE_EXPERIMENTAL = Set.of(
             "bootstrap-defrag-threshold-megabytes",
             "compact-hash-check-time",
@@ -45,9 +48,9 @@ final class EtcdFlags {
     private EtcdFlags() {}
 
     /**
-     * All flags.
+     * Returns all flags of a member.
      *
-     * @param joined the members of a running cluster, when this one joins it
+     * @param joined the {@code --initial-cluster} value if the member joins a running cluster
      */
     static List<String> of(EtcdVersion version, Settings settings, Site site, List<Site> all, Optional<String> joined) {
         List<String> flags = new ArrayList<>();
@@ -77,7 +80,7 @@ final class EtcdFlags {
         if (settings.get(EtcdSettings.UNSAFE_NO_FSYNC)) {
             flags.add("--unsafe-no-fsync");
         }
-        // Upgrades change the version: a member gets the gates that its version has.
+        // The version can change during a run, so pass only the gates that this version supports.
         EtcdFeature.parse(settings.get(EtcdSettings.FEATURE_GATES))
                 .forEach((feature, on) ->
                         feature.flag(version, String.valueOf(on)).ifPresent(flags::add));
@@ -90,7 +93,7 @@ final class EtcdFlags {
         return flags;
     }
 
-    /** A flag that somebody wrote for one version, as another one wants it. */
+    /** Translates a flag from any version's spelling to the spelling of the given version. */
     static String spelled(EtcdVersion version, String flag) {
         Matcher matcher = FLAG.matcher(flag);
         if (!matcher.matches()) {
@@ -106,24 +109,27 @@ final class EtcdFlags {
                 .orElse(flag);
     }
 
-    /** {@code http://} or {@code https://}. */
+    /** Returns {@code http://} or {@code https://}. */
     private static String scheme(Settings settings) {
         return settings.get(EtcdSettings.TLS) == Tls.NONE ? "http://" : "https://";
     }
 
-    /** The address that a member announces to the others. */
+    /** Returns the peer URL that a member advertises. */
     static String peerUrl(Settings settings, Site site) {
         return scheme(settings) + site.announcedPeerAddress();
     }
 
-    /** The members of a new cluster: {@code n1=http://…,n2=http://…}. */
+    /** Returns the {@code --initial-cluster} value of a new cluster: {@code n1=http://…,n2=http://…}. */
     static String founders(Settings settings, List<Site> all) {
         return all.stream()
                 .map(each -> each.node().name() + "=" + peerUrl(settings, each))
                 .collect(Collectors.joining(","));
     }
 
-    /** Off by default in 3.4 and on from 3.5. Always given as a flag, so that the run's record shows it. */
+    /**
+     * Returns whether pre-vote is enabled; etcd's default is off in 3.4 and on since 3.5. The flag is always passed, so
+     * that the run records it.
+     */
     static boolean preVote(EtcdVersion version, Settings settings) {
         return switch (settings.get(EtcdSettings.PRE_VOTE)) {
             case AS_RELEASED -> version.atLeast(3, 5);

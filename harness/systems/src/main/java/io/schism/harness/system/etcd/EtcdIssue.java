@@ -9,27 +9,31 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Bugs of released versions that the workloads {@code store} and {@code kubernetes} would meet in almost every run, some without any fault. Clients of a version that has one
- * leave out what shows it, unless the user names it.
+ * Known bugs in etcd releases that the {@code store} and {@code kubernetes} workloads would hit in almost every run,
+ * some even without faults. On an affected version, clients avoid triggering the bug unless the user enables it with
+ * {@code --set known-bugs}.
  */
 enum EtcdIssue {
-    /** A watch is told that it has seen everything up to a revision whose changes are still on their way. */
+    /** A progress notification can overtake events that have not been delivered yet. */
     PROGRESS("15220", "3.4.25 3.5.8", Extra.PROGRESS),
-    /** A leader that was paused and wakes up ends leases that were renewed at its successor. */
+    /** A leader that resumes after a pause revokes leases that were kept alive through the new leader. */
     LEASES("15247", "3.4.31 3.5.13"),
-    /** A watch from the revision of a compaction is not told of a deletion there; after a restart that is #19179, which was fixed later. */
+    /**
+     * A watch that starts at the compaction revision misses a delete at that revision. The variant after a restart is
+     * etcd #19179, which was fixed later.
+     */
     COMPACTION("18089", "3.4.36 3.5.18", Extra.COMPACTION),
-    /** A transaction that reads a forgotten revision is refused by one member and done by the others. */
+    /** A transaction that reads a compacted revision fails on one member but is applied by the others. */
     OLD_READS("18667", "3.7.0", Extra.OLD_READS_IN_TRANSACTIONS),
-    /** A watch from a future revision is told of changes before it, when its member catches up by a snapshot. */
+    /** A watch on a future revision receives earlier events when its member catches up from a snapshot. */
     FUTURE_WATCHES("20221", "3.4.38 3.5.22 3.6.2", Extra.FUTURE_FEEDS),
-    /** A range that asks for keys alone does not say which leases they go with. */
+    /** A {@code keys_only} range omits the leases of the keys. */
     LEASES_OF_KEYS("22209", 7, "");
 
     private final String number;
-    /** The 3.x that has the bug first; 0 when it was always there. */
+    /** The first affected 3.x minor version, or 0 if the bug was always present. */
     private final int begins;
-    /** The first version of each minor one that has the fix; empty while there is none. */
+    /** The first fixed release of each minor version, separated by spaces; empty if there is no fix yet. */
     private final String fixes;
 
     private final Optional<Extra> extra;
@@ -53,7 +57,10 @@ enum EtcdIssue {
         this.extra = extra;
     }
 
-    /** Those that a run may show: what this version does not have, not yet or no longer, and what the user has named. */
+    /**
+     * Returns the issues that a run checks for: those that do not affect this version, plus those that the user
+     * enabled.
+     */
     static Set<EtcdIssue> shown(EtcdVersion version, Set<EtcdIssue> named) {
         Set<EtcdIssue> shown = EnumSet.noneOf(EtcdIssue.class);
         for (EtcdIssue issue : values()) {
@@ -76,12 +83,12 @@ enum EtcdIssue {
                 .isPresent();
     }
 
-    /** What clients may send when it is shown. */
+    /** Returns the client feature that is enabled when this issue is checked for. */
     Optional<Extra> extra() {
         return extra;
     }
 
-    /** Its number in etcd's list, by which {@code --set} knows it. */
+    /** Returns the etcd issue number, which {@code --set known-bugs} accepts. */
     @Override
     public String toString() {
         return number;

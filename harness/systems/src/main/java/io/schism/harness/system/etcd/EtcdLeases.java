@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 
-/** Leases. Nothing renews a lease by itself. */
+/** Client for etcd's Lease API. Leases are never kept alive automatically. */
 final class EtcdLeases implements Leases {
     private static final int STREAMS = 8;
 
@@ -49,7 +49,10 @@ final class EtcdLeases implements Leases {
         return Duration.ofSeconds(renew(lease).getTTL());
     }
 
-    /** etcd offers this as a stream. One request and one answer are used, so it is one attempt with one deadline like every other call. */
+    /**
+     * Sends one keep-alive. etcd only offers a stream, so this opens one for a single request and response, with the
+     * usual timeout.
+     */
     LeaseKeepAliveResponse renew(long lease) {
         CompletableFuture<LeaseKeepAliveResponse> answer = new CompletableFuture<>();
         ClientCallStreamObserver<LeaseKeepAliveRequest> stream =
@@ -59,11 +62,12 @@ final class EtcdLeases implements Leases {
             LeaseKeepAliveResponse response =
                     answerOf(answer, channel.deadline().toNanos());
             if (response.getTTL() <= 0) {
-                throw new StoreException(Kind.NOT_FOUND, "lease " + Long.toHexString(lease) + " is gone", null);
+                throw new StoreException(
+                        Kind.NOT_FOUND, "lease " + Long.toHexString(lease) + " has expired or was revoked", null);
             }
             return response;
         } finally {
-            stream.cancel("one answer is enough", null);
+            stream.cancel("keep-alive finished", null);
         }
     }
 
@@ -75,7 +79,7 @@ final class EtcdLeases implements Leases {
                     ? known
                     : new StoreException(Kind.OTHER, String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
-            throw new StoreException(Kind.TIMEOUT, "no answer to a keep-alive in time", e);
+            throw new StoreException(Kind.TIMEOUT, "keep-alive timed out", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException(Kind.TIMEOUT, "interrupted during a keep-alive", e);
@@ -117,11 +121,11 @@ final class EtcdLeases implements Leases {
         if (failure.kind() == Kind.NOT_FOUND) {
             return LeaseRevokeResponse.getDefaultInstance();
         }
-        // Others may have been revoked, so nobody can say that nothing happened.
+        // Other leases in the batch may have been revoked, so the outcome is indeterminate.
         throw new StoreException(Kind.OTHER, String.valueOf(failure.getMessage()), failure);
     }
 
-    /** A stream handles one request after the other, so there are several. */
+    /** Spreads the keep-alives over several streams, because etcd processes each stream sequentially. */
     @Override
     public Renewal keepAliveAll(List<Long> leases) {
         int each = (leases.size() + STREAMS - 1) / STREAMS;
@@ -148,7 +152,7 @@ final class EtcdLeases implements Leases {
         }
     }
 
-    /** One term and the highest revision; no term when there were several. */
+    /** Returns the common term and the highest revision of the headers. The term is 0 if they differ. */
     private static Stand stand(List<ResponseHeader> headers) {
         LongSummaryStatistics terms =
                 headers.stream().mapToLong(ResponseHeader::getRaftTerm).summaryStatistics();
@@ -157,7 +161,7 @@ final class EtcdLeases implements Leases {
         return new Stand(!headers.isEmpty() && terms.getMin() == terms.getMax() ? terms.getMax() : 0, revision);
     }
 
-    /** Renews some leases by one stream. */
+    /** Sends keep-alives for a batch of leases on one stream. */
     private static final class Renewals implements AutoCloseable {
         private final List<LeaseKeepAliveResponse> answers = Collections.synchronizedList(new ArrayList<>());
         private final CompletableFuture<List<LeaseKeepAliveResponse>> all = new CompletableFuture<>();
@@ -184,7 +188,7 @@ final class EtcdLeases implements Leases {
 
         @Override
         public void close() {
-            stream.cancel("all answers came, or too late", null);
+            stream.cancel("keep-alive batch finished or timed out", null);
         }
     }
 

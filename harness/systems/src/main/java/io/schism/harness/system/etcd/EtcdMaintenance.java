@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What operators ask of running members. */
+/** Maintenance operations on etcd members: compaction, defragmentation, snapshots and leadership transfer. */
 final class EtcdMaintenance implements AdminControl {
     private final OperatorClient<PinnedChannel> operator;
 
@@ -42,7 +42,7 @@ final class EtcdMaintenance implements AdminControl {
         });
     }
 
-    /** Claims success only when a read of the revision before is refused as compacted. */
+    /** Compacts to the current revision, and verifies that reading the previous revision now fails as compacted. */
     private static String compact(PinnedChannel channel) {
         long revision = EtcdMembers.revision(channel);
         try {
@@ -53,13 +53,13 @@ final class EtcdMaintenance implements AdminControl {
             if (e.kind() != Kind.COMPACTED) {
                 throw e;
             }
-            return "was compacted beyond revision " + revision + " already";
+            return "was already compacted beyond revision " + revision;
         }
         try {
             if (revision > 1) {
                 read(channel, revision - 1);
                 throw new FaultException(
-                        "compacted up to revision " + revision + " and still answers with the one before");
+                        "compacted up to revision " + revision + " but still serves reads of the previous revision");
             }
         } catch (StoreException e) {
             if (e.kind() != Kind.COMPACTED) {
@@ -93,29 +93,29 @@ final class EtcdMaintenance implements AdminControl {
         long bytes = channel.collect(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance()).stream()
                 .mapToLong(part -> part.getBlob().size())
                 .sum();
-        return String.format(Locale.ROOT, "gave a snapshot of %,d bytes at revision %,d", bytes, revision);
+        return String.format(Locale.ROOT, "streamed a snapshot of %,d bytes at revision %,d", bytes, revision);
     }
 
-    /** Only the leader can hand over. */
+    /** Sends MoveLeader to the current leader, the only member that accepts it. */
     @Override
     public void transferLeadership(Node to) {
         Map<Node, StatusResponse> statuses = operator.each(EtcdMembers::status);
         StatusResponse target = statuses.get(to);
         if (target == null) {
-            throw new FaultException(to + " does not answer, so it cannot lead");
+            throw new FaultException("cannot transfer leadership to " + to + ": it does not respond");
         }
         Map<Long, Node> byId = statuses.entrySet().stream()
                 .collect(Collectors.toMap(each -> each.getValue().getHeader().getMemberId(), Map.Entry::getKey));
         Node leader = byId.get(target.getLeader());
         if (leader == null) {
-            throw new FaultException(to + " knows of no leader that answers and could hand over to it");
+            throw new FaultException("cannot transfer leadership to " + to + ": it knows no reachable leader");
         }
         if (leader.equals(to)) {
-            throw new FaultException(to + " leads already");
+            throw new FaultException(to + " is already the leader");
         }
         var unused = operator.ask(
                 leader,
-                "hand over to " + to,
+                "transfer leadership to " + to,
                 channel -> channel.call(
                         MaintenanceGrpc.getMoveLeaderMethod(),
                         MoveLeaderRequest.newBuilder()

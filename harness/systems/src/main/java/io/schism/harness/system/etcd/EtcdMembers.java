@@ -18,42 +18,42 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Questions that several classes here ask a member. */
+/** Common queries to an etcd member. */
 final class EtcdMembers {
     private static final RangeRequest PROBE =
             RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("health")).build();
 
     private EtcdMembers() {}
 
-    /** The newest revision, by a linearizable read: only a member that reaches a majority answers. */
+    /** Returns the current revision from a linearizable read, which succeeds only if the member can reach a quorum. */
     static long revision(PinnedChannel channel) {
         return channel.call(KVGrpc.getRangeMethod(), PROBE).getHeader().getRevision();
     }
 
-    /** Whether the member makes a linearizable read. */
+    /** Returns whether the member serves a linearizable read. */
     static boolean reads(PinnedChannel channel) {
         return revision(channel) > 0;
     }
 
-    /** Whether the member has no vote yet and answers from its own copy; it makes no linearizable read. */
+    /** Returns whether the member is a learner that serves serializable reads. Learners reject linearizable reads. */
     static boolean learns(PinnedChannel channel) {
         RangeRequest own = PROBE.toBuilder().setSerializable(true).build();
         return channel.call(KVGrpc.getRangeMethod(), own).getHeader().getRevision() > 0
                 && status(channel).getIsLearner();
     }
 
-    /** The member's own status. */
+    /** Returns the member's status. */
     static StatusResponse status(PinnedChannel channel) {
         return channel.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
-    /** The members as this one knows them; it answers from its own copy. */
+    /** Returns the member's local view of the member list. */
     static List<Member> list(PinnedChannel channel) {
         return channel.call(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
                 .getMembersList();
     }
 
-    /** The member at this address. One that was added and never started has no name yet. */
+    /** Finds a member by its peer URL, because a member that was added but never started has no name yet. */
     static Optional<Member> at(Site site, List<Member> members) {
         return members.stream()
                 .filter(member -> member.getPeerURLsList().stream()
@@ -61,7 +61,10 @@ final class EtcdMembers {
                 .findFirst();
     }
 
-    /** Finds a node that has just made a linearizable read, so it reaches a majority and knows the current members. */
+    /**
+     * Finds a node that has just served a linearizable read, and therefore reaches a quorum and knows the current
+     * members.
+     */
     static final class Reader implements OperatorClient.QuorumFinder<PinnedChannel> {
         @Override
         public Optional<Node> find(OperatorClient<PinnedChannel> operator, Node avoided) {
@@ -76,7 +79,7 @@ final class EtcdMembers {
 
         @Override
         public String nobody() {
-            return "no node reaches a majority";
+            return "no node can reach a quorum";
         }
     }
 }

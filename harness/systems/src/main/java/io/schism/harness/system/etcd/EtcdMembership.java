@@ -21,12 +21,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Removes and adds members, one change at a time. etcd refuses changes for five seconds after a member was away (its strict reconfiguration
- * check), so each is tried for longer than that.
+ * Adds and removes etcd members, one at a time. etcd's strict reconfiguration check rejects changes for five seconds
+ * after a member was disconnected, so each change is retried for longer than that.
  */
 final class EtcdMembership implements MembershipControl {
     private static final Duration PATIENCE = Duration.ofSeconds(8);
-    /** A learner gets its vote when it has nine tenths of the log. */
+    /** Timeout for promotion, which etcd allows once the learner has 90% of the leader's log. */
     private static final Duration CATCH_UP = Duration.ofSeconds(15);
 
     private static final Duration LOOK = Duration.ofSeconds(3);
@@ -36,7 +36,7 @@ final class EtcdMembership implements MembershipControl {
     private final Function<Site, String> peerUrl;
     private final MemberData data;
 
-    /** @param peerUrl the address that a node announces to the others */
+    /** Creates the control; {@code peerUrl} returns the peer URL that a node advertises. */
     EtcdMembership(OperatorClient<PinnedChannel> operator, EtcdRoster roster, Function<Site, String> peerUrl) {
         this.operator = operator;
         this.roster = roster;
@@ -56,7 +56,7 @@ final class EtcdMembership implements MembershipControl {
 
     @Override
     public List<Node> members() {
-        return nodes(operator.agree("a look at its members", LOOK, EtcdMembers::list));
+        return nodes(operator.agree("list its members", LOOK, EtcdMembers::list));
     }
 
     @Override
@@ -75,7 +75,7 @@ final class EtcdMembership implements MembershipControl {
     @Override
     public synchronized void remove(Node node) {
         Site site = operator.site(node);
-        var unused = operator.agree("removing " + node, node, PATIENCE, channel -> {
+        var unused = operator.agree("remove " + node, node, PATIENCE, channel -> {
             EtcdMembers.at(site, EtcdMembers.list(channel))
                     .ifPresent(member -> channel.call(
                             ClusterGrpc.getMemberRemoveMethod(),
@@ -120,7 +120,7 @@ final class EtcdMembership implements MembershipControl {
         operator.environment().processes().kill(learner);
         operator.environment().processes().start(learner);
         Site site = operator.site(learner);
-        var unused = operator.agree("a vote for " + learner, learner, CATCH_UP, channel -> {
+        var unused = operator.agree("promote " + learner, learner, CATCH_UP, channel -> {
             EtcdMembers.at(site, EtcdMembers.list(channel))
                     .filter(Member::getIsLearner)
                     .ifPresent(member -> channel.call(
@@ -131,7 +131,8 @@ final class EtcdMembership implements MembershipControl {
             return true;
         });
         if (!operator.serves(learner, EtcdMembers::reads)) {
-            throw new FaultException(learner + " got its vote and does not serve; see its log in the run directory");
+            throw new FaultException(
+                    learner + " was promoted but does not serve requests; see its log in the run directory");
         }
     }
 
@@ -143,7 +144,8 @@ final class EtcdMembership implements MembershipControl {
             add(site, learner);
             operator.environment().processes().start(node);
             if (!operator.serves(node, learner ? EtcdMembers::learns : EtcdMembers::reads)) {
-                throw new FaultException(node + " was added and does not serve; see its log in the run directory");
+                throw new FaultException(
+                        node + " was added but does not serve requests; see its log in the run directory");
             }
             return node;
         } catch (FaultException e) {
@@ -163,10 +165,10 @@ final class EtcdMembership implements MembershipControl {
 
     private void add(Site site, boolean learner) {
         Node node = site.node();
-        List<Member> with = operator.agree("adding " + node, node, PATIENCE, channel -> {
+        List<Member> with = operator.agree("add " + node, node, PATIENCE, channel -> {
             List<Member> now = EtcdMembers.list(channel);
             if (EtcdMembers.at(site, now).isPresent()) {
-                return now; // an earlier attempt got through, but its answer was lost
+                return now; // an earlier attempt succeeded, but its response was lost
             }
             return channel.call(
                             ClusterGrpc.getMemberAddMethod(),
@@ -179,7 +181,10 @@ final class EtcdMembership implements MembershipControl {
         roster.join(node, new Joining(site, initialCluster(with)));
     }
 
-    /** {@code name=url} of all members. A member that was added and never started has no name in etcd's list; ours has it. */
+    /**
+     * Returns {@code name=url} for all members. Uses the harness's node names, because etcd has no name for a member
+     * that has never started.
+     */
     private String initialCluster(List<Member> all) {
         Map<Long, String> names = all.stream().collect(Collectors.toMap(Member::getID, Member::getName));
         operator.sites()
@@ -191,7 +196,10 @@ final class EtcdMembership implements MembershipControl {
                 .collect(Collectors.joining(","));
     }
 
-    /** What a joining node is told at each start. It must be the current members, until the node has joined; afterwards its data decides. */
+    /**
+     * Supplies {@code --initial-cluster} for each start of a joining node. The value must list the current members
+     * until the node has joined; after that, etcd ignores it.
+     */
     private final class Joining implements Supplier<String> {
         private final Site site;
         private String known;
@@ -208,13 +216,13 @@ final class EtcdMembership implements MembershipControl {
                 return known;
             }
             try {
-                List<Member> now = operator.agree("a look at its members", site.node(), LOOK, EtcdMembers::list);
+                List<Member> now = operator.agree("list its members", site.node(), LOOK, EtcdMembers::list);
                 joined = EtcdMembers.at(site, now)
                         .filter(member -> !member.getName().isEmpty())
                         .isPresent();
                 known = joined ? known : initialCluster(now);
             } catch (FaultException unknown) {
-                return known; // no majority answers; use the last list
+                return known; // no quorum; use the last known list
             }
             return known;
         }

@@ -14,24 +14,25 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The state of a member's Raft, as it publishes it under {@code /debug/vars}: all of one moment, because the thread that runs Raft answers. The
- * gRPC Status has not got it: its term is that of the last entry applied, which a restart forgets and which a new leader has not reached yet.
+ * A member's Raft state from {@code /debug/vars}. The fields are consistent with each other, because the Raft goroutine
+ * produces them. The gRPC Status call is no substitute: it reports the term of the last applied entry, which resets on
+ * restart and lags behind on a new leader.
  *
  * @param term the current term
- * @param vote id of the member voted for in this term; 0 for none
- * @param leads whether this member leads in this term
- * @param lead id of the leader; 0 for none
- * @param commit last log index known to be committed
+ * @param vote ID of the member voted for in this term, or 0
+ * @param leads whether this member is the leader of this term
+ * @param lead ID of the leader, or 0
+ * @param commit the commit index
  */
 record EtcdRaftStatus(long term, long vote, boolean leads, long lead, long commit) {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final int HEXADECIMAL = 16;
 
     /**
-     * Asks a member.
+     * Fetches a member's Raft state.
      *
-     * @param security for a member that serves TLS
-     * @return empty when it does not tell, or not in time
+     * @param security the socket factory if the member uses TLS
+     * @return empty if the member does not publish its state or does not respond in time
      */
     static Optional<EtcdRaftStatus> of(
             InetSocketAddress address, Optional<SSLSocketFactory> security, Duration deadline) {
@@ -48,7 +49,7 @@ record EtcdRaftStatus(long term, long vote, boolean leads, long lead, long commi
                 return read(JSON.readTree(answer).path("raft.status"));
             }
         } catch (IOException | NumberFormatException e) {
-            return Optional.empty(); // it is gone, or of a version that publishes something else
+            return Optional.empty(); // the member is down, or its version uses another format
         }
     }
 

@@ -12,24 +12,24 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A program of etcd, on this machine or in an image.
+ * An etcd binary, on this machine or in a container image.
  *
- * @param program its path, or its name when it is on the PATH
- * @param version what it says it is
- * @param image the image that has it, when it is not this machine's
+ * @param program its path, or its name if it is on the PATH
+ * @param version the version that it reports
+ * @param image the image that contains it; empty for a local binary
  */
 record EtcdRelease(String program, EtcdVersion version, Optional<String> image) {
-    /** The program that is tested when none is named. */
+    /** The binary that is tested by default. */
     static final String PROGRAM = "etcd";
-    /** Used in containers when there is neither a program nor an image; the newest release that Schism was tested with. */
+    /** The fallback image for containers when there is no binary and no {@code --image}. */
     static final String PUBLISHED = "quay.io/coreos/etcd:v3.5.30";
 
     private static final Duration ANSWER = Duration.ofSeconds(20);
 
     /**
-     * The release that a run tests.
+     * Resolves the release that a run tests.
      *
-     * @throws EnvironmentException when it is missing or is not etcd
+     * @throws EnvironmentException if the binary is missing or is not etcd
      */
     static EtcdRelease of(SystemOptions options) {
         return image(options, EtcdReleases::installed, reference -> {
@@ -41,7 +41,7 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
                         EtcdReleases.ofThisMachine().program(options.program().orElse(PROGRAM))));
     }
 
-    /** Asks a program of this machine for its version. */
+    /** Runs a local binary to read its version. */
     static EtcdRelease of(String program) {
         return new EtcdRelease(program, EtcdVersion.of(program), Optional.empty());
     }
@@ -54,10 +54,10 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
     }
 
     /**
-     * The image whose etcd is tested, or empty when a program of this machine is.
+     * Returns the image to test, or empty to test a local binary.
      *
-     * @param installed whether a program is there
-     * @param lacking why an image cannot be had, or empty when it can
+     * @param installed tests whether a binary is installed
+     * @param lacking returns the reason why an image is unavailable, or empty if it is available
      */
     static Optional<String> image(
             SystemOptions options, Predicate<String> installed, Function<String, Optional<String>> lacking) {
@@ -68,7 +68,7 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
         if (options.image().isPresent()) {
             if (program.isPresent()) {
                 throw new IllegalArgumentException("--image (" + options.image().get()
-                        + ") has an etcd of its own; leave --binary (" + program.get() + ") out");
+                        + ") already contains etcd; remove --binary (" + program.get() + ")");
             }
             return options.image();
         }
@@ -76,16 +76,16 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
             return Optional.empty();
         }
         lacking.apply(PUBLISHED).ifPresent(why -> {
-            throw new EnvironmentException("there is no etcd on this machine and its published image " + PUBLISHED
+            throw new EnvironmentException("etcd is not installed and its official image " + PUBLISHED
                     + " cannot be pulled (" + why
-                    + "); install etcd (Debian: apt-get install etcd-server) or name an image of it with --image");
+                    + "); install etcd (Debian: apt-get install etcd-server) or specify another image with --image");
         });
         return Optional.of(PUBLISHED);
     }
 
     /**
-     * The program that restores snapshots, if there is one: {@code etcdutl}, or before 3.6 also {@code etcdctl}. An image is taken to have what all
-     * published ones have.
+     * Returns the tool that restores snapshots: {@code etcdutl}, or {@code etcdctl} as a fallback before 3.6. Images
+     * are assumed to contain the same tools as the official ones.
      */
     Optional<String> restorer() {
         if (image.isPresent()) {
@@ -98,12 +98,12 @@ record EtcdRelease(String program, EtcdVersion version, Optional<String> image) 
                 .findFirst();
     }
 
-    /** What is missing to restore snapshots, with the mend. */
+    /** Returns the error message and hint for a missing restore tool. */
     String withoutRestorer() {
         String tool = version.atLeast(3, 6) ? "etcdutl" : "etcdctl";
-        return "there is no " + tool + " beside " + program + " to restore with; "
+        return "restoring a snapshot needs " + tool + " next to " + program + "; "
                 + (version.atLeast(3, 6)
-                        ? "put that of the same release there, or take --binary " + version.major() + "."
+                        ? "copy it there from the same release, or use --binary " + version.major() + "."
                                 + version.minor() + " from .ci/fetch-etcd " + version.major() + "." + version.minor()
                         : "install it (Debian: apt-get install etcd-client)");
     }

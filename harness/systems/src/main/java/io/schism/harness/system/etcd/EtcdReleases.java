@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The releases of etcd that were unpacked for Schism, each as {@code VERSION/etcd} with its tools beside it. Immutable; looks at the folder each
- * time.
+ * The local cache of etcd releases, each stored as {@code VERSION/etcd} with its tools in the same directory.
+ * Immutable; every call rereads the directory.
  */
 public final class EtcdReleases {
     private static final String FOLDER_VARIABLE = "SCHISM_ETCD_DIR";
@@ -23,10 +23,10 @@ public final class EtcdReleases {
     private final Path folder;
 
     EtcdReleases(Path folder) {
-        this.folder = Objects.requireNonNull(folder, "folder");
+        this.folder = Objects.requireNonNull(folder, "directory");
     }
 
-    /** Those in {@code $SCHISM_ETCD_DIR}, or else in {@code ~/.cache/schism/etcd}. */
+    /** Returns the cache in {@code $SCHISM_ETCD_DIR}, which defaults to {@code ~/.cache/schism/etcd}. */
     public static EtcdReleases ofThisMachine() {
         return new EtcdReleases(folder(System.getenv()));
     }
@@ -41,26 +41,27 @@ public final class EtcdReleases {
         return base.resolve("schism").resolve("etcd");
     }
 
-    /** Whether a program is on this machine: at its path, or by its name on the PATH. */
+    /** Returns whether a binary exists, given its path or its name on the PATH. */
     public static boolean installed(String program) {
         return SearchPath.named(program).isPresent();
     }
 
-    /** Where they are looked for. */
+    /** Returns the cache directory. */
     public Path folder() {
         return folder;
     }
 
-    /** The versions there, oldest first. */
+    /** Returns the cached versions, oldest first. */
     public List<String> versions() {
         return all().stream().map(EtcdVersion::text).toList();
     }
 
     /**
-     * The program for what was asked. {@code 3.5}, {@code 3.5.16} or {@code 3.7.0-rc.1} is the newest such version in the folder; {@code 3.5.28+} is
-     * the newest 3.5 there that is not older; a path or a name stays as it is.
+     * Resolves a {@code --binary} value. A version such as {@code 3.5}, {@code 3.5.16} or {@code 3.7.0-rc.1} selects
+     * the newest cached match, and {@code 3.5.28+} the newest 3.5 release from 3.5.28 on. A path or name is returned
+     * unchanged.
      *
-     * @throws EnvironmentException when there is none of that version
+     * @throws EnvironmentException if no cached release matches
      */
     public String program(String asked) {
         if (asked.matches("\\d+\\.\\d+\\.\\d+\\+")) {
@@ -90,20 +91,21 @@ public final class EtcdReleases {
     }
 
     private EnvironmentException missing(String what, String wanted) {
-        return new EnvironmentException("there is no etcd " + what + " in " + folder + ", which has "
-                + (versions().isEmpty() ? "none" : String.join(", ", versions())) + "; " + mend(wanted)
+        return new EnvironmentException("there is no etcd " + what + " in " + folder + " (available: "
+                + (versions().isEmpty() ? "none" : String.join(", ", versions())) + "); " + mend(wanted)
                 + ", or give a path");
     }
 
-    /** How to get a release: {@code 3.7}, {@code 3.7.4}. */
+    /** Returns a hint on how to obtain a release such as {@code 3.7} or {@code 3.7.4}. */
     static String mend(String wanted) {
         return "build it with .ci/fetch-etcd " + wanted
-                + " (needs Go), or unpack etcd's own release there as VERSION/etcd";
+                + " (needs Go), or unpack an official release there as VERSION/etcd";
     }
 
     /**
-     * The release to upgrade to: the newest of the next minor version, because etcd is upgraded one minor version at a time, or else a newer one of the
-     * same minor version. That comes first where etcd's guides to upgrades ask for it: before 3.5.26 and 3.6.11 an upgrade brings removed members back.
+     * Returns the binary to upgrade to. etcd upgrades one minor version at a time, so this is the newest release of the
+     * next minor version, or failing that, of the same one. Releases before 3.5.26 and 3.6.11 only get a patch upgrade,
+     * as etcd's upgrade guides require: a minor upgrade from them resurrects removed members.
      */
     Optional<String> upgradeOf(EtcdVersion old) {
         List<EtcdVersion> newer =

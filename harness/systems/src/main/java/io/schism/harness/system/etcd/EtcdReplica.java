@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLSocketFactory;
 
-/** What one member says of itself: Status, what it publishes of its Raft, and HashKV at a revision. Not thread-safe. */
+/** Inspects one member through Status, {@code /debug/vars} and HashKV. Not thread-safe. */
 final class EtcdReplica implements Replica {
     private static final int TRIES = 3;
 
@@ -31,7 +31,7 @@ final class EtcdReplica implements Replica {
         this.security = security;
     }
 
-    /** Status first: what it says is applied must be committed by what Raft says afterwards. */
+    /** Reads Status before the Raft state, so that the applied index cannot exceed the commit index. */
     @Override
     public Standing standing() {
         StatusResponse status = EtcdMembers.status(channel);
@@ -51,9 +51,12 @@ final class EtcdReplica implements Replica {
     }
 
     /**
-     * A linearizable read comes first: a store that was restarted can be ahead of its applied index until the log is replayed, and the read
-     * waits for that. Then two answers must show the same applied index, and the second no more committed. A member looks up revision, commit
-     * index and applied index in this order, so this revision is the one after exactly that entry.
+     * Returns an applied index together with the revision after exactly that entry.
+     *
+     * <p>Starts with a linearizable read, which waits for log replay: after a restart, the store can be ahead of its
+     * applied index. Then two consecutive Status responses must have the same applied index, and the commit index of
+     * the second must equal it. etcd reads revision, commit index and applied index in that order, so the revision
+     * belongs to that index.
      */
     @Override
     public Optional<Place> place() {
@@ -89,7 +92,7 @@ final class EtcdReplica implements Replica {
             HashKVResponse response = channel.call(MaintenanceGrpc.getHashKVMethod(), request);
             return Optional.of(new Digest(position, response.getCompactRevision(), response.getHash()));
         } catch (StoreException e) {
-            // a revision that was compacted, or one that this member has not reached
+            // The revision is compacted, or this member has not reached it yet.
             if (e.kind() == Kind.COMPACTED || e.kind() == Kind.INVALID_REQUEST) {
                 return Optional.empty();
             }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** What each member runs at its next start, and whether it joins a cluster then. Safe for several threads. */
+/** Tracks which release each member runs at its next start, and whether it joins an existing cluster. Thread-safe. */
 final class EtcdRoster {
     private final Map<Node, EtcdRelease> releases = new ConcurrentHashMap<>();
     private final Map<Node, Supplier<String>> joining = new ConcurrentHashMap<>();
@@ -16,7 +16,7 @@ final class EtcdRoster {
         this.standard = standard;
     }
 
-    /** The release a node runs from its next start on. */
+    /** Returns the release that the node runs at its next start. */
     EtcdRelease release(Node node) {
         return releases.getOrDefault(node, standard);
     }
@@ -25,32 +25,33 @@ final class EtcdRoster {
         releases.put(node, release);
     }
 
-    /** Sets the release of all nodes from their next start on, also of nodes that are added later. */
+    /** Sets the release for the next start of all nodes, including nodes added later. */
     void standard(EtcdRelease release) {
         standard = release;
         releases.clear();
     }
 
     /**
-     * From its next start on, the node joins the running cluster instead of founding one.
+     * Makes the node join the running cluster at its next start instead of bootstrapping one.
      *
-     * @param initialCluster asked at each start for all members with their addresses, itself included; etcd compares them with those it finds
+     * @param initialCluster called at each start for the names and peer URLs of all members, including this node; etcd
+     *     validates them against the running cluster
      */
     void join(Node node, Supplier<String> initialCluster) {
         joining.put(node, initialCluster);
     }
 
-    /** The node's data now says that it founded a cluster with the others. */
+    /** Records that the node's data now belongs to a newly bootstrapped cluster, as after a restore. */
     void founded(Node node) {
         joining.remove(node);
     }
 
-    /** The members that a node joins, or empty when it founds a cluster. */
+    /** Returns the {@code --initial-cluster} value of a joining node, or empty if the node bootstraps a cluster. */
     Optional<String> joined(Node node) {
         return Optional.ofNullable(joining.get(node)).map(Supplier::get);
     }
 
-    /** Forgets a node that was added and is gone for good. */
+    /** Forgets an added node after its permanent removal. */
     void forget(Node node) {
         joining.remove(node);
         releases.remove(node);

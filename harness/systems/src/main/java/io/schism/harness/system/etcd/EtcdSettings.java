@@ -7,20 +7,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What can be set about etcd. Heartbeat, time-out and snapshot threshold have etcd's own defaults. */
+/** The {@code --set} settings of etcd. Heartbeat, election timeout and snapshot threshold use etcd's defaults. */
 final class EtcdSettings {
     static final Parameter<Read> READ = Parameter.choice(
             "read",
             Read.LINEARIZABLE,
-            "How members answer reads: with the newest value, or from their own copy, which may be old.");
+            "Consistency of reads. Serializable reads are served from the member's local state and may be stale.");
     static final Parameter<Duration> HEARTBEAT = Parameter.duration(
-            "heartbeat", "100ms", Duration.ofMillis(5), Duration.ofSeconds(10), "Time between a leader's heartbeats.");
+            "heartbeat",
+            "100ms",
+            Duration.ofMillis(5),
+            Duration.ofSeconds(10),
+            "Interval between the leader's heartbeats.");
     static final Parameter<Duration> ELECTION_TIMEOUT = Parameter.duration(
             "election-timeout",
             "1s",
             Duration.ofMillis(25),
             Duration.ofSeconds(50),
-            "How long a follower waits for its leader before it starts an election; at least five heartbeats.");
+            "How long a follower waits for a heartbeat before it starts an election. At least five heartbeat intervals.");
     static final Parameter<Long> SNAPSHOT_THRESHOLD = Parameter.number(
             "snapshot-threshold",
             10_000,
@@ -32,51 +36,51 @@ final class EtcdSettings {
             5_000,
             1,
             100_000_000,
-            "Log entries kept for members that lag; one that needs older entries gets a snapshot. Always 5,000 before 3.5.14.");
+            "Log entries retained for lagging members; a member that is further behind gets a snapshot. Fixed at 5,000 before 3.5.14.");
     static final Parameter<PreVote> PRE_VOTE = Parameter.choice(
             "pre-vote",
             PreVote.AS_RELEASED,
-            "Whether a member starts an election only if a majority would vote for it. As released: off in 3.4, on from 3.5.");
+            "Whether a member starts an election only if a majority would vote for it. etcd's default (`as-released`) is off in 3.4 and on since 3.5.");
     static final Parameter<Boolean> UNSAFE_NO_FSYNC = Parameter.onOff(
             "unsafe-no-fsync", false, "Acknowledge writes before they are on disk (etcd's `--unsafe-no-fsync`).");
     static final Parameter<Tls> TLS = Parameter.choice(
             "tls",
             Tls.NONE,
-            "With `mutual`, members and clients speak TLS and know each other by certificates alone. The certificates are made"
-                    + " for the run and stay in its `tls/`; only their owner can read the keys.");
+            "With `mutual`, members and clients authenticate each other with TLS certificates. The certificates are generated"
+                    + " in the run's `tls/` directory, readable only by their owner.");
     static final Parameter<String> UPGRADE_TO = Parameter.text(
             "upgrade-to",
             EtcdUpgrades.NEWEST,
-            "Where the fault `upgrade` goes: a version, a path, or `newest` for the newest release of the next minor version"
-                    + " on this machine. From 3.6 on it may also be the minor version before.");
+            "Target of the `upgrade` fault: a version, a path, or `newest` for the newest installed release of the next minor"
+                    + " version. Since 3.6, the previous minor version is also allowed (a downgrade).");
     static final Parameter<Client> CLIENT = Parameter.choice(
             "client",
             Client.PINNED,
-            "Schism's own client makes one attempt a call, to one member. jetcd 0.8.2 repeats calls by itself, even writes,"
-                    + " unless it is told not to.");
+            "Client library. Schism's own client (`pinned`) sends each request once, to one member. jetcd 0.8.2 retries"
+                    + " requests automatically, including writes, unless retries are disabled.");
     static final Parameter<Set<EtcdIssue>> KNOWN_BUGS = Parameter.some(
             "known-bugs",
             EtcdIssue.class,
-            "The workloads `store` and `kubernetes` leave out what shows a known bug of the tested version again and again, so that a run shows what"
-                    + " is new. These are shown all the same; the numbers are those of etcd's issues.");
+            "Known bugs to check for anyway, by etcd issue number. By default, the `store` and `kubernetes` workloads avoid"
+                    + " known bugs of the tested version, so that they do not hide new ones.");
     static final Parameter<String> FEATURE_GATES = Parameter.text(
             "feature-gates",
             "",
-            "etcd's feature gates, by their names in 3.6 and later: `--set feature-gates=FastLeaseKeepAlive=false,InitialCorruptCheck=true`."
-                    + " 3.5 has most of them under other names, and gets those.");
+            "etcd's feature gates, named as in 3.6 and later: `--set feature-gates=FastLeaseKeepAlive=false,InitialCorruptCheck=true`."
+                    + " On 3.5, they are translated to the equivalent flags where those exist.");
     static final Parameter<Boolean> VERIFY = Parameter.onOff(
             "verify",
             false,
-            "Members check themselves and stop when something is wrong (`ETCD_VERIFY=all`, as in etcd's own tests).");
+            "Enable etcd's internal assertions, which stop a member when they fail (`ETCD_VERIFY=all`, as in etcd's own tests).");
     static final Parameter<String> FLAG = Parameter.text(
             "flag",
             "",
-            "More flags for every member: `--set flag=\"--max-wals=3 --snapshot-catchup-entries=10\"`. Flags that were experimental"
-                    + " before 3.6 are spelled as each version wants them.");
+            "Extra flags for every member: `--set flag=\"--max-wals=3 --snapshot-catchup-entries=10\"`. Flags that were experimental"
+                    + " before 3.6 are translated to each version's spelling.");
     static final Parameter<String> API_SERVER = Parameter.text(
             "api-server",
             "",
-            "A `kube-apiserver` for the workload `kubernetes`: one runs in front of each member, and clients talk to these.");
+            "Path of a `kube-apiserver` binary for the `kubernetes` workload. One API server runs in front of each member, and clients connect to the API servers.");
 
     static final List<Parameter<?>> ALL = List.of(
             READ,
@@ -131,9 +135,9 @@ final class EtcdSettings {
     }
 
     /**
-     * The settings in force.
+     * Validates the given values and returns the effective settings.
      *
-     * @throws IllegalArgumentException for an unknown key, a value that is not allowed, or two values that do not go together
+     * @throws IllegalArgumentException if a key is unknown, a value is invalid, or two values conflict
      */
     static Settings of(Map<String, String> given) {
         Settings settings = Settings.of(ALL, given);
@@ -145,12 +149,12 @@ final class EtcdSettings {
         boolean plain = settings.get(READ) == Read.LINEARIZABLE && settings.get(TLS) == Tls.NONE;
         if (settings.get(CLIENT) != Client.PINNED && !plain) {
             throw new IllegalArgumentException("--set client=" + settings.text(CLIENT)
-                    + " reads linearizably and without certificates; leave --set read and --set tls out, or take client="
+                    + " supports only linearizable reads without TLS; remove --set read and --set tls, or use client="
                     + Client.PINNED);
         }
         if (!settings.get(API_SERVER).isEmpty() && (settings.get(CLIENT) != Client.PINNED || !plain)) {
             throw new IllegalArgumentException(
-                    "--set api-server reads as API servers do, and without certificates; leave --set read, tls and client out");
+                    "--set api-server cannot be combined with --set read, tls or client; remove those settings");
         }
         var unused = EtcdFeature.parse(settings.get(FEATURE_GATES));
         return settings;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Snapshots of etcd, restored with etcd's own tool as operators do. Positions are revisions. */
+/** Saves etcd snapshots and restores them with {@code etcdutl} or {@code etcdctl}, as an operator would. */
 final class EtcdSnapshots implements SnapshotControl {
     private static final Duration LOOK = Duration.ofSeconds(5);
 
@@ -27,8 +27,10 @@ final class EtcdSnapshots implements SnapshotControl {
     private final Function<Site, String> peerUrl;
 
     /**
-     * @param founders the first members, as {@code --initial-cluster} takes them
-     * @param peerUrl the address that a node announces to the others
+     * Creates the control for one cluster.
+     *
+     * @param founders the {@code --initial-cluster} value of the original members
+     * @param peerUrl returns the peer URL that a node advertises
      */
     EtcdSnapshots(
             OperatorClient<PinnedChannel> operator,
@@ -44,7 +46,7 @@ final class EtcdSnapshots implements SnapshotControl {
     @Override
     public Optional<String> refusal() {
         if (operator.environment().provisioning().isEmpty()) {
-            return Optional.of("this environment does not give up the data of its nodes; take --env local or docker");
+            return Optional.of("this environment has no access to node data; use --env local or docker");
         }
         return operator.sites().stream()
                 .map(site -> roster.release(site.node()))
@@ -62,18 +64,18 @@ final class EtcdSnapshots implements SnapshotControl {
                                 .filter(tool -> tool.endsWith("etcdutl"))
                                 .isEmpty())
                         .findFirst()
-                        .map(release -> "only etcdutl can do that, and there is none beside " + release.program()
-                                + "; take --binary 3.5 or later from .ci/fetch-etcd"));
+                        .map(release -> "restoring with --bump-revision needs etcdutl next to " + release.program()
+                                + "; use --binary 3.5 or later from .ci/fetch-etcd"));
     }
 
     @Override
     public long position() {
-        return operator.agree("a look at its revision", LOOK, EtcdMembers::revision);
+        return operator.agree("report its revision", LOOK, EtcdMembers::revision);
     }
 
     @Override
     public Saved save() {
-        return operator.agree("a snapshot", LOOK, channel -> {
+        return operator.agree("save a snapshot", LOOK, channel -> {
             long revision = EtcdMembers.revision(channel);
             List<SnapshotResponse> parts =
                     channel.collect(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());

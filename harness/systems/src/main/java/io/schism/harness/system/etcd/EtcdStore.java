@@ -18,7 +18,6 @@ import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
@@ -26,9 +25,7 @@ import io.etcd.jetcd.api.ResignRequest;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.ResponseOp;
 import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.TxnResponse;
 import io.etcd.jetcd.api.WatchCreateRequest;
-import io.etcd.jetcd.api.WatchResponse;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.etcd.jetcd.api.lock.LockRequest;
 import io.etcd.jetcd.api.lock.LockResponse;
@@ -68,11 +65,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to one member as they are. A position is a revision. */
+/** Translates store requests one-to-one into etcd RPCs to a single member. */
 final class EtcdStore implements PositionedStore {
     private static final ByteString FIRST = ByteString.copyFrom(new byte[] {0});
     private static final ByteString TO_THE_END = FIRST;
-    /** How often a watch asks how far it is. */
+    /** Interval between a watch's progress requests. */
     private static final long PROGRESS_NANOS = 20_000_000;
 
     private final PinnedChannel channel;
@@ -81,10 +78,10 @@ final class EtcdStore implements PositionedStore {
     private final Set<EtcdIssue> shown;
 
     /**
-     * A store.
+     * Creates a store.
      *
-     * @param serializable whether every read is answered by the member from its own copy, though it is asked for the newest state
-     * @param shown known bugs that may show
+     * @param serializable whether to send every read as serializable, even if the workload expects a linearizable one
+     * @param shown the known bugs to check for
      */
     EtcdStore(PinnedChannel channel, EtcdLeases leases, boolean serializable, Set<EtcdIssue> shown) {
         this.channel = channel;
@@ -141,10 +138,13 @@ final class EtcdStore implements PositionedStore {
         if (request instanceof Release release) {
             return new Done(release.election() ? resign(release) : unlock(release));
         }
-        throw new IllegalArgumentException(request + " is not for a call");
+        throw new IllegalArgumentException("not a unary request: " + request);
     }
 
-    /** Where every leader keeps to a renewal, only a leader that was cut off matters. */
+    /**
+     * Converts a lease response. On versions affected by etcd #15247, the expiry guarantee is limited to the term of
+     * the response.
+     */
     private Leased leased(ResponseHeader header, long lease, long seconds) {
         long term = header.getRaftTerm();
         return new Leased(header.getRevision(), lease, seconds, shown.contains(EtcdIssue.LEASES) ? 0 : term, term);
@@ -159,10 +159,10 @@ final class EtcdStore implements PositionedStore {
     public Feed changes(long from, Watched watched) {
         List<WatchCreateRequest> watches = new ArrayList<>();
         for (int i = 0; i < watched.beside(); i++) {
-            // etcd keeps watches of keys and those of ranges apart.
+            // etcd indexes single-key and range watches separately, so create both kinds.
             watches.add(watch(i % 2 == 0 ? Keys.one("idle" + i) : Keys.prefix("idle" + i), from, false));
         }
-        // Its place among them varies, so that it can meet a limit on their number.
+        // Vary the real watch's index among the idle ones, so that it can hit a limit on the number of watches.
         watches.add((int) (from % (watches.size() + 1)), watch(watched.keys(), from, watched.previous()));
         return feed(WatchStream.open(channel, watches));
     }
@@ -193,10 +193,10 @@ final class EtcdStore implements PositionedStore {
     }
 
     /**
-     * A message with events proves that all changes up to the last one were told; the revision in its header may lie ahead of that. One without events
-     * says up to where all were told.
+     * Converts a watch response. A response with events is complete only up to its last event, because its header
+     * revision may be ahead of that. A response without events is a progress notification for its header revision.
      */
-    private static Told told(WatchResponse message, boolean progress) {
+    private static Told told(io.etcd.jetcd.api.WatchResponse message, boolean progress) {
         List<Entry> changes =
                 message.getEventsList().stream().map(EtcdStore::change).toList();
         if (changes.isEmpty()) {
@@ -258,7 +258,7 @@ final class EtcdStore implements PositionedStore {
                 .getRevision();
     }
 
-    // ---- as etcd writes requests
+    // Requests
 
     private RangeRequest range(Get get) {
         RangeRequest.Builder range = RangeRequest.newBuilder()
@@ -363,7 +363,7 @@ final class EtcdStore implements PositionedStore {
         };
     }
 
-    // ---- as etcd answers
+    // Responses
 
     private Found found(@Nullable StoreRequest request, RangeResponse response) {
         List<Entry> entries = entries(response.getKvsList());
@@ -377,7 +377,7 @@ final class EtcdStore implements PositionedStore {
                         : entries);
     }
 
-    private static Written written(PutResponse response) {
+    private static Written written(io.etcd.jetcd.api.PutResponse response) {
         return new Written(
                 response.getHeader().getRevision(), response.hasPrevKv() ? entry(response.getPrevKv()) : null);
     }
@@ -387,16 +387,16 @@ final class EtcdStore implements PositionedStore {
                 response.getHeader().getRevision(), response.getDeleted(), entries(response.getPrevKvsList()));
     }
 
-    private Decided decided(Txn txn, TxnResponse response) {
+    private Decided decided(Txn txn, io.etcd.jetcd.api.TxnResponse response) {
         List<StoreRequest> steps = response.getSucceeded() ? txn.then() : txn.otherwise();
         List<StoreAnswer> answers = new ArrayList<>();
         for (int i = 0; i < response.getResponsesCount(); i++) {
-            answers.add(answer(i < steps.size() ? steps.get(i) : null, response.getResponses(i)));
+            answers.add(toResponse(i < steps.size() ? steps.get(i) : null, response.getResponses(i)));
         }
         return new Decided(response.getHeader().getRevision(), response.getSucceeded(), answers);
     }
 
-    private StoreAnswer answer(@Nullable StoreRequest step, ResponseOp response) {
+    private StoreAnswer toResponse(@Nullable StoreRequest step, ResponseOp response) {
         return switch (response.getResponseCase()) {
             case RESPONSE_RANGE -> found(step, response.getResponseRange());
             case RESPONSE_PUT -> written(response.getResponsePut());

@@ -57,7 +57,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One cluster of etcd: how its members are started, called and changed. */
+/** An etcd cluster under test: starts its members, opens client sessions and provides the fault controls. */
 final class EtcdSystem implements TestedSystem {
     private static final Duration APART = Duration.ofMillis(150);
 
@@ -69,14 +69,14 @@ final class EtcdSystem implements TestedSystem {
     private final Optional<EtcdCertificates> certificates;
     private final EtcdRoster roster;
     private final Set<EtcdIssue> shown;
-    /** The newest version that a member may run. */
+    /** The newest version that any member may run during this run. */
     private final EtcdVersion newest;
-    /** The oldest one. */
+    /** The oldest version that any member may run during this run. */
     private final EtcdVersion oldest;
 
-    /** The program of the API servers in front of the members, if there are any. */
+    /** The {@code kube-apiserver} binary, if API servers run in front of the members. */
     private final Optional<Path> apiServer;
-    /** Where their output goes, once the run has said so. */
+    /** The directory for API server logs, set by {@link #prepare}. */
     private volatile Path logs = Path.of("nodes");
 
     private @Nullable ApiServers apiServers;
@@ -84,7 +84,7 @@ final class EtcdSystem implements TestedSystem {
     private final Map<Long, Node> members = new ConcurrentHashMap<>();
     private final Map<Environment, OperatorClient<PinnedChannel>> operators = new ConcurrentHashMap<>();
 
-    /** @param versionsChange whether the run changes the version of members; then known bugs of both versions are left out */
+    /** Creates the system. If {@code versionsChange} is set, clients avoid the known bugs of both versions. */
     EtcdSystem(EtcdRelease release, Settings settings, boolean versionsChange) {
         this.release = release;
         this.settings = settings;
@@ -143,8 +143,8 @@ final class EtcdSystem implements TestedSystem {
     }
 
     /**
-     * Members dial each other through Go's default transport, which reads its proxy from the environment. The user's own {@code NO_PROXY}
-     * must not switch that off.
+     * Routes peer traffic through the forward proxy, if there is one. Members use Go's default transport, which reads
+     * its proxy from the environment; the user's {@code NO_PROXY} is cleared so that it cannot bypass the proxy.
      */
     @Override
     public Launch launch(Site site, List<Site> all) {
@@ -168,7 +168,10 @@ final class EtcdSystem implements TestedSystem {
                 command, environment, certificates.map(made -> made.files(site)).orElse(List.of()));
     }
 
-    /** A new member asks the others for the cluster, and waits a second for one that listens and does not answer yet. */
+    /**
+     * Staggers starts: a new member queries its peers, and blocks for a second on a peer that listens but does not
+     * respond yet.
+     */
     @Override
     public Duration startsApart() {
         return APART;
@@ -190,7 +193,7 @@ final class EtcdSystem implements TestedSystem {
                 environment.nodes(), node -> operator.answer(node, deadline, EtcdMembers::status), this::leaders);
     }
 
-    /** Members name their leader by its number, which only its own answer tells. */
+    /** Maps the reported leader IDs to nodes. A node's member ID is learned from its own status response. */
     private List<Node> leaders(Map<Node, StatusResponse> answers) {
         answers.forEach((node, status) -> members.put(status.getHeader().getMemberId(), node));
         return answers.values().stream()
@@ -218,7 +221,7 @@ final class EtcdSystem implements TestedSystem {
         return Optional.of("applied snapshot");
     }
 
-    /** What etcd's own {@code /health} does: a linearizable read of a key, whether it exists or not. */
+    /** Checks health like etcd's {@code /health} endpoint: with a linearizable read of a key that need not exist. */
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
         return operator(environment)
@@ -229,7 +232,7 @@ final class EtcdSystem implements TestedSystem {
                         .orElse(true);
     }
 
-    /** Started at the first question after a member answers: API servers end when there is no etcd. */
+    /** Starts the API servers on first use, after a member has responded, because they exit if etcd is unavailable. */
     private synchronized ApiServers apiServers(Path program, Environment environment) {
         if (apiServers == null) {
             apiServers = new ApiServers(program, environment, logs, apiServerFlags());
@@ -246,7 +249,7 @@ final class EtcdSystem implements TestedSystem {
         return Optional.of(new ApiServerProcesses(apiServer.isPresent(), this::startedApiServers));
     }
 
-    /** API servers compact by themselves. A user's every five minutes; here that would never be within a run. */
+    /** Shortens the API servers' compaction interval, because the default of five minutes is longer than a run. */
     private List<String> apiServerFlags() {
         return shown.contains(EtcdIssue.COMPACTION) ? List.of("--etcd-compaction-interval=5s") : List.of();
     }
@@ -314,7 +317,8 @@ final class EtcdSystem implements TestedSystem {
     @Override
     public Set<PositionedStore.Extra> extras() {
         if (apiServer.isPresent()) {
-            return Set.of(PositionedStore.Extra.PROGRESS); // they work around old versions, and compact by themselves
+            return Set.of(
+                    PositionedStore.Extra.PROGRESS); // API servers work around old versions and do their own compaction
         }
         return Stream.concat(
                         Stream.of(PositionedStore.Extra.NARROW_FEEDS, PositionedStore.Extra.RANGE_COMPARISONS),

@@ -23,10 +23,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** etcd, of any version from 3.4 on, as a program of this machine or in an image. */
+/** The {@code etcd} system type. Supports etcd 3.4 and later, as a local binary or a container image. */
 public final class EtcdType implements SystemType {
     private static final String API_SERVER = "kube-apiserver";
-    /** Before it, members do not answer {@code RequestWatchProgress} as API servers need it. */
+    /** Earlier versions do not handle {@code RequestWatchProgress} as API servers require. */
     private static final EtcdVersion FIRST_FOR_API_SERVERS = new EtcdVersion(3, 5, "3.5.13");
 
     @Override
@@ -36,7 +36,7 @@ public final class EtcdType implements SystemType {
 
     @Override
     public String summary() {
-        return "[etcd](https://etcd.io) 3.4 to 3.7, unchanged, as it was installed or in an image.";
+        return "[etcd](https://etcd.io) 3.4 to 3.7, unmodified, as a local binary or a container image.";
     }
 
     @Override
@@ -49,7 +49,10 @@ public final class EtcdType implements SystemType {
         return Map.of(EtcdSettings.SNAPSHOT_THRESHOLD.name(), "500", EtcdSettings.CATCH_UP_ENTRIES.name(), "500");
     }
 
-    /** One assertion can fail without a reason when a snapshot arrives (etcd #20426), so no member is to need one. */
+    /**
+     * Also retains enough entries that no member needs a snapshot, because one assertion can fail spuriously when a
+     * snapshot arrives (etcd #20426).
+     */
     @Override
     public Map<String, String> selfChecks() {
         return Map.of(EtcdSettings.VERIFY.name(), "on", EtcdSettings.CATCH_UP_ENTRIES.name(), "1000000");
@@ -58,34 +61,34 @@ public final class EtcdType implements SystemType {
     @Override
     public String notes() {
         return """
-                ### Which version is tested
+                ### Choosing a version
 
-                - `--binary` takes a path, a name on the PATH, or a version. Without it, `etcd` on the PATH is tested.
-                - A version is looked up among those in `$SCHISM_ETCD_DIR`, or else in `~/.cache/schism/etcd`, each as
-                  `VERSION/etcd` with `etcdctl` and `etcdutl` beside it. `--binary 3.7` is the newest 3.7 there;
-                  `--binary 3.5.28+` is the newest 3.5 that is not older than 3.5.28.
-                - `.ci/fetch-etcd 3.7` builds the newest 3.7 from its Go modules and puts it there; it needs Go and a minute or two.
-                - With `--env docker`, Schism builds an image of the same program, when it needs one or with `./schism images`.
-                  `--image NAME` takes any image that has etcd, and needs no etcd on this machine. With neither a program nor
-                  an image, the published `%s` is used if a registry answers.
+                - `--binary` takes a path, a name on the PATH, or a version. The default is `etcd` on the PATH.
+                - Versions are looked up in `$SCHISM_ETCD_DIR` (default: `~/.cache/schism/etcd`), as `VERSION/etcd` with `etcdctl`
+                  and `etcdutl` in the same directory. `--binary 3.7` selects the newest 3.7 release there, and
+                  `--binary 3.5.28+` the newest 3.5 release from 3.5.28 on.
+                - `.ci/fetch-etcd 3.7` builds the newest 3.7 release from its Go modules and installs it there. It needs Go and takes a minute or two.
+                - With `--env docker`, Schism builds an image from the same binary, on demand or with `./schism images`.
+                  `--image NAME` uses any image that contains etcd, and needs no local binary. Without a binary or an
+                  image, Schism pulls the official `%s`.
 
-                ### What differs between the versions
+                ### Differences between versions
 
                 | | 3.4 | 3.5 | 3.6 | 3.7 |
                 | --- | --- | --- | --- | --- |
-                | `--pre-vote`, unless `--set pre-vote` says otherwise | off: a node that returns costs a second outage of 1–3 s | on | on | on |
-                | the fault `restore` uses | `etcdctl` | `etcdutl`, or else `etcdctl` | `etcdutl` | `etcdutl` |
-                | the fault `upgrade` turns back | no | no | to 3.5 | to 3.6 |
-                | the fault `corrupt-file` takes as the snapshot | `*.snap`, which holds the members | the same | the same | `db`, the data, which has no checksums: a damaged member may answer wrongly |
+                | default of `--set pre-vote` | off: a rejoining node causes a second outage of 1–3 s | on | on | on |
+                | tool used by the `restore` fault | `etcdctl` | `etcdutl`, or `etcdctl` as a fallback | `etcdutl` | `etcdutl` |
+                | downgrade by the `upgrade` fault | no | no | to 3.5 | to 3.6 |
+                | snapshot file targeted by the `corrupt-file` fault | `*.snap` (membership) | `*.snap` | `*.snap` | `db` (data without checksums: a corrupted member may return wrong results) |
                 | tested with | 3.4.23 | 3.5.16, 3.5.36 | 3.6.17 | 3.7.4 |
 
-                ### With real API servers of Kubernetes
+                ### Testing with real Kubernetes API servers
 
-                `--workload kubernetes` sends what API servers send. With `--set api-server=PATH`, real ones do: one runs in front
-                of each member, and the clients create, update, delete, list and watch service accounts there. An object's
-                `resourceVersion` is etcd's revision, so the same checkers judge the answers.
+                `--workload kubernetes` imitates the requests of an API server. With `--set api-server=PATH`, a real API server runs
+                in front of each member, and clients create, update, delete, list and watch service accounts through it. An object's
+                `resourceVersion` is its etcd revision, so the same checkers apply.
 
-                Download the program from a release of Kubernetes. It needs no root and no other part of Kubernetes:
+                Download the binary from a Kubernetes release. It needs neither root nor any other Kubernetes component:
 
                 ```
                 curl -LO https://dl.k8s.io/release/v1.37.3/bin/linux/amd64/kube-apiserver && chmod +x kube-apiserver
@@ -93,15 +96,15 @@ public final class EtcdType implements SystemType {
                 ```
 
                 - etcd must be 3.5.13 or later, without TLS.
-                - API servers run on this machine. Each needs about 300 MB, and about ten seconds to start. Its log is
-                  `nodes/NODE/api-server.log` in the run's directory.
-                - `--faults api-server` kills and pauses them; all other faults hit members and their links. `partition:client-node` cuts one off from
-                  its member. Members that are added during a run have none.
-                - API servers answer many lists from their own caches, and repeat some requests. This can hide a mistake of etcd that
-                  the workload finds without them, so run both.
+                - API servers run on the local machine. Each needs about 300 MB of memory and ten seconds to start, and logs to
+                  `nodes/NODE/api-server.log` in the run directory.
+                - `--faults api-server` kills and pauses API servers; all other faults target members and their links.
+                  `partition:client-node` partitions an API server from its member. Members added during a run have no API server.
+                - API servers serve many lists from their caches and retry some requests. This can hide an etcd bug that
+                  the workload finds without them, so test both ways.
                 - Objects with leases are not tested.
-                - Tried with kube-apiserver 1.34.3, one run of 30 s each: valid under cut links, killed and paused API servers, aimed
-                  faults and an upgrade from 3.6 to 3.7; invalid, as it must be, under `restore` and `restore:ahead`.
+                - Tested with kube-apiserver 1.34.3, one 30 s run per case: valid under partitions, killed and paused API servers, targeted
+                  faults and an upgrade from 3.6 to 3.7; invalid, as expected, under `restore` and `restore:ahead`.
                 """.formatted(EtcdRelease.PUBLISHED);
     }
 
@@ -117,16 +120,16 @@ public final class EtcdType implements SystemType {
 
     private static void checkForApiServers(String workload, EtcdVersion version) {
         if (!Set.of("", "kubernetes").contains(workload)) {
-            throw new IllegalArgumentException(
-                    "--set api-server is for the workload kubernetes, not for " + workload + "; leave one of them out");
+            throw new IllegalArgumentException("--set api-server requires --workload kubernetes, not " + workload
+                    + "; change the workload or remove the setting");
         }
         if (version.compareTo(FIRST_FOR_API_SERVERS) < 0) {
             throw new IllegalArgumentException("--set api-server needs etcd " + FIRST_FOR_API_SERVERS.text()
-                    + " or later, not " + version.text() + "; name one with --binary");
+                    + " or later, not " + version.text() + "; select another version with --binary");
         }
     }
 
-    /** API servers wait up to three seconds for their caches, and then ask etcd. */
+    /** Allows more time with API servers, which wait up to three seconds for their cache before they query etcd. */
     @Override
     public Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
         return settings.getOrDefault(EtcdSettings.API_SERVER.name(), "").isEmpty()
@@ -134,7 +137,9 @@ public final class EtcdType implements SystemType {
                 : Duration.ofSeconds(5);
     }
 
-    /** etcd handles requests that come together as one batch, so more clients get more done in the same processor time. */
+    /**
+     * Uses more clients for {@code store}: etcd batches concurrent requests, so throughput rises at the same CPU cost.
+     */
     @Override
     public int usualProcesses(Workload workload) {
         return workload instanceof StoreWorkload ? 4 * workload.usualProcesses() : workload.usualProcesses();
@@ -163,7 +168,7 @@ public final class EtcdType implements SystemType {
                 "api-server",
                 apiServer.isPresent(),
                 apiServer
-                        .map(path -> path + "; --workload kubernetes --set api-server=" + API_SERVER + " tests with it")
+                        .map(path -> path + "; use it with --workload kubernetes --set api-server=" + API_SERVER)
                         .orElse("no " + API_SERVER
                                 + " on the PATH; the workload kubernetes sends the same requests without it")));
         return findings;
@@ -179,7 +184,7 @@ public final class EtcdType implements SystemType {
         return programs;
     }
 
-    /** The etcd on the PATH, and those that were unpacked where the image's launcher says. */
+    /** Returns the etcd on the PATH and all cached releases, at the paths that the image's launcher expects. */
     @Override
     public Map<String, Path> forHarnessImage() {
         Map<String, Path> programs = new TreeMap<>();
@@ -196,7 +201,10 @@ public final class EtcdType implements SystemType {
         return programs;
     }
 
-    /** Without programs: the etcd on the PATH, which may be missing because nobody asked for it, and all that were unpacked. */
+    /**
+     * Defaults to all cached releases plus the etcd on the PATH. The latter may be missing, since the user did not
+     * request it.
+     */
     @Override
     public List<Recipe> images(List<String> programs, Consumer<String> narrator) {
         EtcdReleases releases = EtcdReleases.ofThisMachine();
@@ -205,7 +213,7 @@ public final class EtcdType implements SystemType {
             try {
                 recipes.add(recipe(EtcdRelease.PROGRAM));
             } catch (EnvironmentException e) {
-                narrator.accept("no image of the etcd on the PATH: " + e.getMessage());
+                narrator.accept("skipping the image for the etcd on the PATH: " + e.getMessage());
             }
         }
         for (String program : programs.isEmpty() ? releases.versions() : programs) {
@@ -214,7 +222,7 @@ public final class EtcdType implements SystemType {
         return recipes;
     }
 
-    /** The image of this program and the tools beside it. */
+    /** Returns the specification of an image with this binary and the tools in its directory. */
     static Recipe recipe(String program) {
         Path etcd = program.contains("/") ? Path.of(program) : Programs.need(program, "etcd-server");
         List<Path> programs = new ArrayList<>(List.of(etcd));

@@ -12,11 +12,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restarts nodes with another release of etcd. The cluster keeps to the old minor version while one member runs it, and the others can go back. Once
- * the last one is upgraded, the way back is a downgrade, which etcd has from 3.6 on.
+ * Restarts nodes with another etcd release. While any member runs the old minor version, the cluster version stays
+ * unchanged and upgraded members can be rolled back. After the last member is upgraded, going back requires a
+ * downgrade, which etcd supports since 3.6.
  */
 final class EtcdUpgrades implements UpgradeControl {
-    /** Lets Schism choose. */
+    /** The {@code upgrade-to} value that selects the target automatically. */
     static final String NEWEST = "newest";
 
     private final OperatorClient<PinnedChannel> operator;
@@ -43,7 +44,7 @@ final class EtcdUpgrades implements UpgradeControl {
     }
 
     /**
-     * Looks for the other release.
+     * Creates the control and resolves the target release.
      *
      * @param asked a version, a path, or {@link #NEWEST}
      */
@@ -54,7 +55,7 @@ final class EtcdUpgrades implements UpgradeControl {
                     roster,
                     old,
                     target(old, asked).orElse(null),
-                    "there is no etcd that " + old.version().text() + " could be upgraded to in "
+                    "there is no release to upgrade etcd " + old.version().text() + " to in "
                             + EtcdReleases.ofThisMachine().folder() + "; "
                             + EtcdReleases.mend(
                                     old.version().major() + "." + (old.version().minor() + 1))
@@ -65,9 +66,9 @@ final class EtcdUpgrades implements UpgradeControl {
     }
 
     /**
-     * The other release, or empty when there is none to choose.
+     * Returns the target release, or empty if {@link #NEWEST} finds none.
      *
-     * @throws EnvironmentException when the one that was asked for is missing
+     * @throws EnvironmentException if an explicitly requested release is missing
      */
     static Optional<EtcdRelease> target(EtcdRelease old, String asked) {
         EtcdReleases releases = EtcdReleases.ofThisMachine();
@@ -87,21 +88,22 @@ final class EtcdUpgrades implements UpgradeControl {
                                 .map(provisioning -> provisioning.programRefusal(target().program()))
                                 .orElse(
                                         Optional.of(
-                                                "this environment cannot start a node with another program; take --env local or docker")));
+                                                "this environment cannot start a node with another binary; use --env local or docker")));
     }
 
-    /** Why a cluster cannot go from one version to the other, or empty when it can. */
+    /** Returns the reason why a cluster cannot change between these versions, or empty if it can. */
     static Optional<String> obstacle(EtcdVersion from, EtcdVersion to) {
         if (from.text().equals(to.text())) {
-            return Optional.of("--set upgrade-to names etcd " + to.text() + ", which is tested already; name another");
+            return Optional.of("--set upgrade-to names etcd " + to.text()
+                    + ", which is already under test; choose another version");
         }
         if (Math.abs(to.minor() - from.minor()) > 1) {
-            return Optional.of("etcd changes by one minor version at a time, and " + to.text() + " is further from "
-                    + from.text() + "; begin with another --binary");
+            return Optional.of("cannot change etcd from " + from.text() + " to " + to.text()
+                    + ": it changes by one minor version at a time; start from another --binary");
         }
         return to.minor() < from.minor() && !from.atLeast(3, 6)
-                ? Optional.of("etcd " + from.text() + " cannot be turned back to " + to.text()
-                        + ", which is possible from 3.6 on; swap them with --binary")
+                ? Optional.of("etcd " + from.text() + " cannot be downgraded to " + to.text()
+                        + ": downgrades need 3.6 or later; swap --binary and --set upgrade-to")
                 : Optional.empty();
     }
 
@@ -128,9 +130,9 @@ final class EtcdUpgrades implements UpgradeControl {
     @Override
     public synchronized void begin() {
         if (changing) {
-            throw new FaultException("another change of versions is under way");
+            throw new FaultException("another upgrade or downgrade is in progress");
         }
-        // Releases of one minor version go together either way.
+        // Patch releases of one minor version are compatible in both directions.
         downgrading = target().version().minor() < old.version().minor();
         if (downgrading) {
             downgrade.enable(target().version());
@@ -141,7 +143,7 @@ final class EtcdUpgrades implements UpgradeControl {
     @Override
     public synchronized void install(Node node, String version) {
         if (operator.environment().processes().state(node) != State.DEAD) {
-            throw new FaultException(node + " runs and must be dead for another version; kill it first");
+            throw new FaultException(node + " is still running; kill it before changing its version");
         }
         roster.install(node, version.equals(newVersion()) ? target() : old);
     }
@@ -161,7 +163,10 @@ final class EtcdUpgrades implements UpgradeControl {
         }
     }
 
-    /** The leader ends a downgrade by itself once all members have the version, but only then: a member of the next upgrade may come first. */
+    /**
+     * Also cancels a downgrade explicitly. The leader ends it only after seeing all members on the target version, and
+     * the next upgrade may start before that.
+     */
     @Override
     public synchronized void end() {
         cancel();

@@ -10,11 +10,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A version of etcd.
+ * An etcd version.
  *
- * @param major 3
- * @param minor 4, 5, 6, …
- * @param text as the binary prints it
+ * @param major the major version, currently always 3
+ * @param minor the minor version
+ * @param text the full version as the binary prints it
  */
 record EtcdVersion(int major, int minor, String text) implements Comparable<EtcdVersion> {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -29,9 +29,9 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
     private static final Pattern PRINTED = Pattern.compile("etcd Version: ((\\d+)\\.(\\d+)\\S*)");
 
     /**
-     * Asks the binary.
+     * Runs the binary to read its version.
      *
-     * @throws EnvironmentException when there is none or it is not etcd
+     * @throws EnvironmentException if the binary is missing or is not etcd
      */
     static EtcdVersion of(String binary) {
         String printed;
@@ -49,7 +49,7 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
     static EtcdVersion parse(String binary, String printed) {
         Matcher matcher = PRINTED.matcher(printed);
         if (!matcher.find()) {
-            throw new EnvironmentException(binary + " --version does not say \"etcd Version: …\"; is it etcd?");
+            throw new EnvironmentException(binary + " --version does not print \"etcd Version: …\"; is it etcd?");
         }
         return new EtcdVersion(
                 Integer.parseInt(matcher.group(2)), Integer.parseInt(matcher.group(3)), matcher.group(1));
@@ -59,7 +59,7 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
         return major > otherMajor || (major == otherMajor && minor >= otherMinor);
     }
 
-    /** Reads {@code 3.5.16}; empty for anything else. */
+    /** Parses a full version such as {@code 3.5.16}. Returns empty for any other text. */
     static Optional<EtcdVersion> named(String text) {
         Matcher matcher = NAMED.matcher(text);
         return matcher.matches()
@@ -68,7 +68,7 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
                 : Optional.empty();
     }
 
-    /** Whether this is the next minor version after the other. */
+    /** Returns whether this is the minor version directly after {@code other}. */
     boolean follows(EtcdVersion other) {
         return major == other.major && minor == other.minor + 1;
     }
@@ -77,12 +77,12 @@ record EtcdVersion(int major, int minor, String text) implements Comparable<Etcd
         return number(3);
     }
 
-    /** Release candidates and the like come before their release. */
+    /** Returns whether this is a final release, which sorts after its pre-releases. */
     private boolean released() {
         return stage().isEmpty();
     }
 
-    /** {@code alpha}, {@code beta} or {@code rc}; empty for a release. */
+    /** Returns {@code alpha}, {@code beta} or {@code rc}, or an empty string for a final release. */
     private String stage() {
         return part(4);
     }

@@ -6,7 +6,7 @@ import io.schism.workloads.client.Watches;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Watches on one member, one stream each. */
+/** Opens watches on one member, each on its own gRPC stream. */
 final class EtcdWatches implements Watches {
     private final PinnedChannel channel;
 

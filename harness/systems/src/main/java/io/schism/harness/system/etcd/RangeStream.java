@@ -14,8 +14,8 @@ import io.schism.workloads.client.StreamedRanges;
 import java.util.List;
 
 /**
- * Ranges that come in parts, which etcd has from 3.7 on. jetcd does not know them. A part is a message whose first field is a range's answer; jetcd's
- * {@link ResponseOp} is the same on the wire.
+ * Client for the RangeStream RPC of etcd 3.7 and later, which jetcd has no stub for. Each chunk is a message whose
+ * first field is a {@link RangeResponse}, so it is wire-compatible with jetcd's {@link ResponseOp}.
  */
 final class RangeStream implements StreamedRanges {
     private static final MethodDescriptor<RangeRequest, ResponseOp> METHOD =
@@ -43,11 +43,11 @@ final class RangeStream implements StreamedRanges {
                 .toList());
     }
 
-    /** Only the last part says the revision. */
+    /** Concatenates the chunks. Only the last chunk carries the revision. */
     static Ranges.View joined(List<RangeResponse> parts) {
         RangeResponse last = parts.isEmpty() ? RangeResponse.getDefaultInstance() : parts.get(parts.size() - 1);
         if (!last.hasHeader()) {
-            throw new StoreException(Kind.OTHER, "a streamed range ended without its last part", null);
+            throw new StoreException(Kind.OTHER, "a streamed range ended without its final chunk", null);
         }
         return new Ranges.View(
                 last.getHeader().getRevision(),

@@ -17,24 +17,28 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * The released client jetcd 0.8.2, which repeats writes that may have been executed. A class loader of its own keeps its gRPC, Netty and
- * protobuf apart from ours; both share only the interfaces of {@code io.schism.workloads.client}, and the requests and answers in them.
+ * Loads the released jetcd 0.8.2 client, which retries writes that may already have been applied. An isolated class
+ * loader keeps its gRPC, Netty and protobuf versions apart from the harness's. Only the interfaces in
+ * {@code io.schism.workloads.client} and their request and response types are shared.
  */
 final class ReleasedJetcd {
     private static final String ENTRY = "io.schism.jetcd.JetcdStores";
     private static final List<String> SHARED = List.of("io.schism.workloads.client.", "io.schism.checkers.replay.");
 
-    /** Its Netty warns with a stack of each connection that is closed while it opens. Java forgets the level of a logger without a reference. */
+    /**
+     * Silences Netty's stack traces for connections that close while opening. The strong reference keeps the logger,
+     * and its level, from being garbage collected.
+     */
     private static final Logger NETTY = Logger.getLogger("io.netty");
 
     private ReleasedJetcd() {}
 
     /**
-     * Clients that know all members.
+     * Returns a factory for clients that are configured with all members as endpoints.
      *
-     * @param deadline how long a caller waits
-     * @param retries as released, or one attempt a call
-     * @throws EnvironmentException when it was not built
+     * @param deadline timeout of each call
+     * @param retries whether to keep jetcd's default retries
+     * @throws EnvironmentException if the jetcd module has not been built
      */
     static Stores stores(List<InetSocketAddress> members, Duration deadline, boolean retries) {
         List<String> endpoints = members.stream()
@@ -50,9 +54,9 @@ final class ReleasedJetcd {
         }
     }
 
-    /** A loader that sees jetcd's classes, the platform's and the shared interfaces. */
+    /** Returns a class loader that sees only jetcd, the platform classes and the shared interfaces. */
     static ClassLoader loader() {
-        // Otherwise Vert.x makes a folder in /tmp, which a killed run leaves behind.
+        // Keep Vert.x from creating a directory in /tmp, which a killed run would leave behind.
         System.setProperty("vertx.disableFileCPResolving", "true");
         System.setProperty("vertx.disableFileCaching", "true");
         NETTY.setLevel(Level.SEVERE);
@@ -69,12 +73,14 @@ final class ReleasedJetcd {
             }
         } catch (IOException e) {
             throw new EnvironmentException(
-                    "jetcd 0.8.2 is not in " + built + "; run mvn -Dquick package in the project's folder", e);
+                    "jetcd 0.8.2 is not in " + built + "; run mvn -Dquick package in the project directory", e);
         }
         return jars;
     }
 
-    /** The build puts it into {@code harness/jetcd/target}; our own classes are in a target folder of {@code harness} or beside it. */
+    /**
+     * Locates {@code harness/jetcd/target} by searching upwards from this class's own location under {@code harness}.
+     */
     private static Path built() {
         try {
             Path own = Path.of(ReleasedJetcd.class
@@ -88,11 +94,11 @@ final class ReleasedJetcd {
             }
             return folder.resolve("jetcd/target");
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("classes come from a file or a folder", e);
+            throw new IllegalStateException("the location of the harness classes is not a valid URI", e);
         }
     }
 
-    /** Finds the platform's classes and the shared interfaces, nothing else. */
+    /** Parent class loader that exposes only the platform classes and the shared interfaces. */
     private static final class Ports extends ClassLoader {
         Ports() {
             super("ports", ClassLoader.getPlatformClassLoader());

@@ -21,12 +21,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A stream of watches on one member, with its messages as etcd sends them. Used by one thread, but {@link #close} may come from another. */
+/** A gRPC watch stream to one member that returns etcd's raw responses. Not thread-safe, except for {@link #close}. */
 final class WatchStream implements AutoCloseable {
     private final BlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final ClientCallStreamObserver<WatchRequest> requests;
 
-    /** What one watch was told while another was not created yet. */
+    /** Responses that arrived while other watches on this stream were still being created. */
     private final Queue<WatchResponse> early = new ArrayDeque<>();
 
     private @Nullable StoreException ended;
@@ -44,23 +44,23 @@ final class WatchStream implements AutoCloseable {
     }
 
     /**
-     * Begins to watch; returns when the member has said that it watches.
+     * Opens a watch and blocks until the member confirms its creation.
      *
      * @param key the first key
-     * @param end the first key behind the range, as etcd writes it
-     * @param from the first revision wanted
-     * @param previous whether events carry what the key had before
+     * @param end the exclusive {@code range_end}
+     * @param from the {@code start_revision}
+     * @param previous whether events include {@code prev_kv}
      */
     static WatchStream open(PinnedChannel channel, ByteString key, ByteString end, long from, boolean previous) {
         return open(channel, List.of(watch(key, end, from, previous)));
     }
 
-    /** The same, ended by the member when it has no leader for a while: after about three election time-outs. */
+    /** Opens a watch that requires a leader. The member cancels it after about three election timeouts without one. */
     static WatchStream openWhileLed(PinnedChannel channel, ByteString key, ByteString end, long from) {
         return open(channel, Map.of("hasleader", "true"), List.of(watch(key, end, from, true)));
     }
 
-    /** Begins several watches on one stream. Their messages come mixed. */
+    /** Opens several watches on one stream. Their responses are interleaved. */
     static WatchStream open(PinnedChannel channel, List<WatchCreateRequest> watches) {
         return open(channel, Map.of(), watches);
     }
@@ -79,11 +79,14 @@ final class WatchStream implements AutoCloseable {
         }
     }
 
-    /** The request for a watch, with the parameters of {@link #open(PinnedChannel, ByteString, ByteString, long, boolean)}. */
+    /**
+     * Builds a create request. See {@link #open(PinnedChannel, ByteString, ByteString, long, boolean)} for the
+     * parameters.
+     */
     static WatchCreateRequest watch(ByteString key, ByteString end, long from, boolean previous) {
         if (from < 1) {
-            throw new IllegalArgumentException(
-                    "revision (" + from + ") must be at least 1; 0 would skip what happened meanwhile");
+            throw new IllegalArgumentException("revision (" + from
+                    + ") must be at least 1; 0 would start at the current revision and skip earlier events");
         }
         return WatchCreateRequest.newBuilder()
                 .setKey(key)
@@ -99,7 +102,7 @@ final class WatchStream implements AutoCloseable {
         for (int created = 0; created < watches; ) {
             WatchResponse message = receive(Duration.ofNanos(end - System.nanoTime()))
                     .orElseThrow(() -> new StoreException(
-                            Kind.TIMEOUT, "no answer to a watch within " + within.toMillis() + " ms", null));
+                            Kind.TIMEOUT, "watch was not created within " + within.toMillis() + " ms", null));
             if (message.getCreated()) {
                 created++;
             } else {
@@ -109,9 +112,9 @@ final class WatchStream implements AutoCloseable {
     }
 
     /**
-     * The next message, or empty when none comes within the time.
+     * Returns the next response, or empty if none arrives within the timeout.
      *
-     * @throws StoreException when the watch has ended
+     * @throws StoreException if the watch has ended
      */
     Optional<WatchResponse> next(Duration within) {
         return early.isEmpty() ? receive(within) : Optional.of(early.remove());
@@ -143,7 +146,7 @@ final class WatchStream implements AutoCloseable {
         return Optional.ofNullable(message);
     }
 
-    /** Asks the member how far it is; the answer is a message without events. */
+    /** Requests a progress notification, which arrives as a response without events. */
     void requestProgress() {
         requests.onNext(WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
@@ -153,7 +156,7 @@ final class WatchStream implements AutoCloseable {
     private static StoreException cancelled(WatchResponse message) {
         if (message.getCompactRevision() > 0) {
             return new StoreException(
-                    Kind.COMPACTED, "everything before revision " + message.getCompactRevision() + " is gone", null);
+                    Kind.COMPACTED, "revisions before " + message.getCompactRevision() + " have been compacted", null);
         }
         return new StoreException(Kind.OTHER, "the watch was cancelled: " + message.getCancelReason(), null);
     }

@@ -1,6 +1,6 @@
 /**
- * The system {@code etcd}. {@link io.schism.harness.system.etcd.EtcdType} describes it; its members are called through the gRPC stubs of
- * jetcd, one attempt a call.
+ * Support for testing etcd. {@link io.schism.harness.system.etcd.EtcdType} is the entry point. Clients call members
+ * through jetcd's gRPC stubs, without retries.
  */
 @NullMarked
 package io.schism.harness.system.etcd;

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Calls one API server: one attempt a call, a deadline on every call. Safe for several threads. */
+/** HTTP client for one API server. Each request is sent once and has a timeout. Thread-safe. */
 final class ApiCalls {
     private final HttpClient http;
     private final URI server;
@@ -31,8 +31,10 @@ final class ApiCalls {
     private final Duration deadline;
 
     /**
-     * @param http does not follow proxies, and knows the certificate of the server
-     * @param token by which the server knows its user
+     * Creates a client.
+     *
+     * @param http must bypass proxies and trust the server's certificate
+     * @param token the bearer token
      */
     ApiCalls(HttpClient http, URI server, String token, Duration deadline) {
         this.http = http;
@@ -42,13 +44,13 @@ final class ApiCalls {
     }
 
     /**
-     * An answer, whatever it says.
+     * An HTTP response, successful or not.
      *
-     * @param status as HTTP has it
-     * @param body an object, or in case of an error what Kubernetes calls a {@code Status}
+     * @param status the HTTP status code
+     * @param body the Kubernetes object, or a {@code Status} object on error
      */
     record Answer(int status, Map<String, @Nullable Object> body) {
-        /** The answer's object; when it has none, throws what the server said instead. */
+        /** Returns the body, or throws the server's error if the status is not 2xx. */
         Map<String, @Nullable Object> object() {
             if (status / 100 != 2) {
                 throw ApiObject.error(status, body);
@@ -58,11 +60,11 @@ final class ApiCalls {
     }
 
     /**
-     * Makes one attempt.
+     * Sends a request, without retries.
      *
-     * @param path with its query
-     * @param body JSON, or an empty text for none
-     * @throws StoreException when no answer comes
+     * @param path the path, including the query string
+     * @param body the JSON body, or an empty string for none
+     * @throws StoreException if there is no response
      */
     Answer call(String method, String path, String body) {
         HttpRequest request = request(path)
@@ -71,16 +73,16 @@ final class ApiCalls {
         CompletableFuture<HttpResponse<String>> answer = http.sendAsync(request, BodyHandlers.ofString());
         try {
             HttpResponse<String> response = answer.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
-            // Health checks answer with plain text.
+            // Health checks return plain text.
             return new Answer(
                     response.statusCode(), response.body().startsWith("{") ? Json.object(response.body()) : Map.of());
         } catch (TimeoutException e) {
             answer.cancel(true);
-            throw new StoreException(Kind.TIMEOUT, "no answer within " + deadline.toMillis() + " ms", e);
+            throw new StoreException(Kind.TIMEOUT, "no response within " + deadline.toMillis() + " ms", e);
         } catch (ExecutionException e) {
             throw broken(e.getCause() == null ? e : e.getCause());
         } catch (JsonProcessingException e) {
-            throw new StoreException(Kind.OTHER, "the answer is no JSON", e);
+            throw new StoreException(Kind.OTHER, "the response is not valid JSON", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             answer.cancel(true);
@@ -89,9 +91,10 @@ final class ApiCalls {
     }
 
     /**
-     * Begins a call whose answer comes line by line. It has no deadline; cancelling what is returned ends it.
+     * Starts a request whose response is streamed line by line. It has no timeout; cancel the returned future to end
+     * it.
      *
-     * @param lines told every line, and the end
+     * @param lines receives each line and the end of the stream
      */
     CompletableFuture<?> stream(String path, Flow.Subscriber<String> lines) {
         return http.sendAsync(
@@ -110,7 +113,7 @@ final class ApiCalls {
                 .header("Content-Type", "application/json");
     }
 
-    /** What a broken connection means for a call that may have been sent. */
+    /** Classifies a connection error. Only a failure to connect proves that the request was not sent. */
     static StoreException broken(Throwable cause) {
         Kind kind = cause instanceof ConnectException
                 ? Kind.NOT_SENT

@@ -14,22 +14,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What API servers say of objects, in the words of the workload. An object's {@code resourceVersion} is the revision of etcd at which it was written, that
- * of a list the revision at which all of it was so.
+ * Converts between Kubernetes objects and the workload's keys and values. An object's {@code resourceVersion} is the
+ * etcd revision of its last write; a list's is the revision of its snapshot.
  *
- * <p>The objects are service accounts: the smallest ones whose deletion is answered with its revision. The value is an annotation.
+ * <p>The objects are service accounts, the smallest resource whose delete response includes the revision of the delete.
+ * The value is stored in an annotation.
  */
 final class ApiObject {
-    /** Where the API servers keep them in etcd. */
+    /** The etcd key prefix under which API servers store the objects. */
     static final String KEYS = "/registry/serviceaccounts/default/";
-    /** Where their users find them. */
+    /** The REST path of the objects. */
     static final String PATH = "/api/v1/namespaces/default/serviceaccounts";
 
     private static final String VALUE = "value";
 
     private ApiObject() {}
 
-    /** The part of a key that is the object's name. */
+    /** Returns the object name in an etcd key. */
     static String name(String key) {
         if (!key.startsWith(KEYS)) {
             throw new IllegalArgumentException("key (" + key + ") must begin with " + KEYS);
@@ -38,9 +39,9 @@ final class ApiObject {
     }
 
     /**
-     * An object, to be written.
+     * Returns the JSON body that creates or updates an object.
      *
-     * @param expected the revision of the object that it replaces, or 0 for none
+     * @param expected the revision of the object to replace, or 0 to create one
      */
     static String written(String key, String value, long expected) {
         Map<String, Object> metadata = new TreeMap<>(Map.of("name", name(key), "annotations", Map.of(VALUE, value)));
@@ -50,29 +51,29 @@ final class ApiObject {
         return Json.line(Map.of("metadata", metadata));
     }
 
-    /** Asks that only the object that was written at this revision is deleted. */
+    /** Returns the JSON body that deletes an object only if it was last written at this revision. */
     static String deletion(long expected) {
         return Json.line(Map.of("preconditions", Map.of("resourceVersion", Long.toString(expected))));
     }
 
-    /** The key under which the object is in etcd. */
+    /** Returns the object's etcd key. */
     static String key(Map<?, ?> object) {
         return KEYS + metadata(object).get("name");
     }
 
-    /** The value, and the revision at which it was written. How often that was, the server does not say. */
+    /** Returns the object's value and mod_revision. The version is 0, because API servers do not report it. */
     static Versioned versioned(Map<?, ?> object) {
         Object value = metadata(object).get("annotations") instanceof Map<?, ?> all ? all.get(VALUE) : null;
         return new Versioned(String.valueOf(value), 0, revision(object));
     }
 
-    /** The revision of an object, of a list, or of a deletion. */
+    /** Returns the revision of an object, a list or a delete response. */
     static long revision(Map<?, ?> object) {
         Object revision = metadata(object).get("resourceVersion");
         if (revision instanceof String text && text.matches("\\d{1,18}")) {
             return Long.parseLong(text);
         }
-        throw new StoreException(Kind.OTHER, "the answer has no resourceVersion", null);
+        throw new StoreException(Kind.OTHER, "the response has no resourceVersion", null);
     }
 
     static Map<?, ?> metadata(Map<?, ?> object) {
@@ -80,16 +81,16 @@ final class ApiObject {
     }
 
     /**
-     * One line of a watch.
+     * Parses one line of a watch response.
      *
-     * @throws StoreException when it says that the watch has ended
+     * @throws StoreException if the line is truncated or reports that the watch has ended
      */
     static Batch told(String line) {
         Map<String, @Nullable Object> message;
         try {
             message = Json.object(line);
         } catch (JsonProcessingException e) {
-            throw new StoreException(Kind.UNAVAILABLE, "the watch broke off within a line", e);
+            throw new StoreException(Kind.UNAVAILABLE, "the watch response ended in the middle of a line", e);
         }
         if (!(message.get("object") instanceof Map<?, ?> object) || "ERROR".equals(message.get("type"))) {
             Map<?, ?> status = message.get("object") instanceof Map<?, ?> inner ? inner : message;
@@ -100,19 +101,19 @@ final class ApiObject {
         if (type.equals("BOOKMARK")) {
             return new Batch(revision, List.of());
         }
-        Optional<Versioned> told = Optional.of(versioned(object));
+        Optional<Versioned> value = Optional.of(versioned(object));
         Event event = type.equals("DELETED")
-                ? new Event(key(object), Optional.empty(), revision, false, told)
-                : new Event(key(object), told, revision, type.equals("ADDED"), Optional.empty());
+                ? new Event(key(object), Optional.empty(), revision, false, value)
+                : new Event(key(object), value, revision, type.equals("ADDED"), Optional.empty());
         return new Batch(revision, List.of(event));
     }
 
     /**
-     * What an error means for the request that met it. The server answers with a 5xx when etcd did not answer it, and the write may have been done or may
-     * still be.
+     * Classifies an error response. The server returns 5xx when etcd did not respond, so the outcome of a write is then
+     * indeterminate.
      *
-     * @param status as HTTP has it
-     * @param body what Kubernetes calls a {@code Status}
+     * @param status the HTTP status code
+     * @param body the Kubernetes {@code Status} object
      */
     static StoreException error(int status, Map<?, ?> body) {
         Kind kind =

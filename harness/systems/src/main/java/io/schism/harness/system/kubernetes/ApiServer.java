@@ -25,28 +25,32 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * One API server, on loopback, in front of one member. When it ends, it is started again after a second, as Kubernetes does. It needs no rights, and goes
- * with its files when the harness ends, however that happens. Safe for several threads.
+ * One API server on loopback, in front of one etcd member. If it exits, it is restarted after a second, as Kubernetes
+ * would do. It needs no privileges. The process and its files are removed when the harness exits, even if the harness
+ * is killed. Thread-safe.
  */
 final class ApiServer implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final String ENDED = "the API server has ended";
-    /** After so many ends without an answer it is not worth waiting. */
+    private static final String ENDED = "the API server exited";
+    /** Number of exits before the first successful readiness check after which the server is considered broken. */
     private static final int TRIES = 3;
-    /** The shell leads a process group, so the last line ends it, the loop and the server. */
+    /**
+     * Supervises the server. The shell leads a process group, so the last line kills the shell, the loop and the
+     * server.
+     */
     private static final String SCRIPT = """
-            folder=$1 log=$2
+            dir=$1 log=$2
             shift 2
             while :; do
               "$@" </dev/null &
-              echo $! >"$folder/pid"
+              echo $! >"$dir/pid"
               wait $!
               echo "%s with status $?"
               sleep 1
             done >>"$log" 2>&1 &
             while read -r line; do :; done
-            rm -rf "$folder"
+            rm -rf "$dir"
             kill -KILL 0
             """.formatted(ENDED);
 
@@ -59,12 +63,12 @@ final class ApiServer implements AutoCloseable {
     private volatile boolean answered;
 
     /**
-     * Starts it.
+     * Starts the server.
      *
-     * @param program the {@code kube-apiserver}
-     * @param member where it reaches etcd
-     * @param log its output is added to this file
-     * @param flags further ones
+     * @param program the {@code kube-apiserver} binary
+     * @param member the client address of the etcd member
+     * @param log the file that output is appended to
+     * @param flags extra command-line flags
      */
     ApiServer(Path program, InetSocketAddress member, Path log, List<String> flags) {
         this.log = log;
@@ -83,7 +87,7 @@ final class ApiServer implements AutoCloseable {
                     .sslContext(authority.context(Optional.empty()))
                     .build();
             Files.createDirectories(log.getParent());
-            Path folder = ScratchFiles.folder("api"); // only its owner can look into it
+            Path folder = ScratchFiles.folder("api"); // accessible only to its owner
             this.pidFile = folder.resolve("pid");
             String certificate = Files.writeString(folder.resolve("server.pem"), identity.certificatePem())
                     .toString();
@@ -124,7 +128,7 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** Whether it says that it is ready, which needs etcd. */
+    /** Returns whether {@code /readyz} succeeds, which requires a working etcd. */
     boolean ready(Duration deadline) {
         try {
             boolean ready = calls(deadline).call("GET", "/readyz", "").status() == 200;
@@ -135,7 +139,7 @@ final class ApiServer implements AutoCloseable {
         }
     }
 
-    /** Why it will never be ready, in one line, or empty. */
+    /** Returns a one-line reason if the server will never become ready, otherwise empty. */
     Optional<String> hopeless() {
         if (answered) {
             return Optional.empty();
@@ -143,13 +147,13 @@ final class ApiServer implements AutoCloseable {
         try (Stream<String> lines = Files.lines(log)) {
             return lines.filter(line -> line.startsWith(ENDED)).count() < TRIES
                     ? Optional.empty()
-                    : Optional.of("the API server ends again and again; " + log + " says why");
+                    : Optional.of("the API server keeps exiting; see " + log);
         } catch (IOException e) {
             return Optional.empty(); // there is no log yet
         }
     }
 
-    /** The process that was started last; empty while one is being started. */
+    /** Returns the PID of the most recently started process, or empty while one is starting. */
     Optional<Long> pid() {
         try {
             return Optional.of(Files.readString(pidFile).strip())

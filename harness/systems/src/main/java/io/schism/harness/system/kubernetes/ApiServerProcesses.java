@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Sends signals to API servers, and to no process that this program has not started. Safe for several threads.
+ * Sends signals to API servers. Never signals a process that the harness did not start. Thread-safe.
  *
- * @param wanted whether the run has API servers
- * @param servers empty until they are started
+ * @param wanted whether the run uses API servers
+ * @param servers supplies the servers; empty until they are started
  */
 public record ApiServerProcesses(boolean wanted, Supplier<Optional<ApiServers>> servers) implements ApiServerControl {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -25,7 +25,7 @@ public record ApiServerProcesses(boolean wanted, Supplier<Optional<ApiServers>> 
     public Optional<String> refusal() {
         return wanted
                 ? Optional.empty()
-                : Optional.of("there are no API servers; take --workload kubernetes --set api-server=PATH");
+                : Optional.of("this run has no API servers; use --workload kubernetes --set api-server=PATH");
     }
 
     @Override

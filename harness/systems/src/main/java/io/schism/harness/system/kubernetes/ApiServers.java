@@ -21,23 +21,23 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * An API server of Kubernetes in front of each member of an etcd cluster. Each reaches its own member as the harness' clients do, so faults between clients
- * and members hit it. Safe for several threads.
+ * Runs a Kubernetes API server in front of each member of an etcd cluster. Each server connects to its member's client
+ * address, so faults between clients and members affect it. Thread-safe.
  */
 public final class ApiServers implements AutoCloseable {
-    /** What sessions can do. */
+    /** The capabilities of API server sessions. */
     public static final Set<Class<?>> ABILITIES =
             Set.of(GuardedObjects.class, Pages.class, StreamedRanges.class, Watches.class);
 
     private final Map<Node, ApiServer> servers = new LinkedHashMap<>();
 
     /**
-     * Starts them; returns before they are ready.
+     * Starts the servers without waiting for them to become ready.
      *
-     * @param program the {@code kube-apiserver}
-     * @param logs has a folder for each node, where the output goes
-     * @param flags further ones for every server
-     * @throws EnvironmentException when it cannot be done
+     * @param program the {@code kube-apiserver} binary
+     * @param logs the parent of the per-node log directories
+     * @param flags extra command-line flags for every server
+     * @throws EnvironmentException if a server cannot be started
      */
     public ApiServers(Path program, Environment environment, Path logs, List<String> flags) {
         try {
@@ -52,22 +52,22 @@ public final class ApiServers implements AutoCloseable {
     }
 
     /**
-     * Finds the program.
+     * Returns the absolute path of the binary.
      *
      * @param program a path, or a name on the PATH
-     * @throws EnvironmentException when it is not there
+     * @throws EnvironmentException if it does not exist
      */
     public static Path find(String program) {
         return SearchPath.named(program)
                 .map(Path::toAbsolutePath)
                 .orElseThrow(() -> new EnvironmentException(
-                        "there is no program " + program + "; download kube-apiserver from a release of Kubernetes"));
+                        "cannot find " + program + "; download kube-apiserver from a Kubernetes release"));
     }
 
     /**
-     * Asks the program for its version: {@code Kubernetes v1.37.2}.
+     * Returns the version that the binary reports, such as {@code Kubernetes v1.37.2}.
      *
-     * @throws EnvironmentException when it is no API server
+     * @throws EnvironmentException if the binary is not an API server
      */
     public static String version(Path program) {
         try {
@@ -80,16 +80,17 @@ public final class ApiServers implements AutoCloseable {
         } catch (IOException e) {
             throw new EnvironmentException("cannot run " + program + " (" + e.getMessage() + ")", e);
         }
-        throw new EnvironmentException(program + " is no kube-apiserver: it does not say its version");
+        throw new EnvironmentException(
+                program + " is not a kube-apiserver: --version does not print a Kubernetes version");
     }
 
-    /** Whether the one of this node says that it is ready; nodes that were added later have none, and need none. */
+    /** Returns whether this node's API server is ready. True for nodes added later, which have none. */
     public boolean ready(Node node, Duration deadline) {
         ApiServer server = servers.get(node);
         return server == null || server.ready(deadline);
     }
 
-    /** Why the one of this node will never be ready, in one line, or empty. */
+    /** Returns a one-line reason if this node's API server will never become ready, otherwise empty. */
     public Optional<String> hopeless(Node node) {
         return Optional.ofNullable(servers.get(node)).flatMap(ApiServer::hopeless);
     }
@@ -98,12 +99,12 @@ public final class ApiServers implements AutoCloseable {
         return Optional.ofNullable(servers.get(node)).flatMap(ApiServer::pid);
     }
 
-    /** Opens sessions, each with one server. */
+    /** Returns a factory for sessions that are each pinned to one server. */
     public Stores stores(Duration callDeadline) {
         return new PinnedStores<>(List.copyOf(servers.values()), server -> server.session(callDeadline));
     }
 
-    /** Ends all of them and removes their files. */
+    /** Stops all servers and removes their files. */
     @Override
     public void close() {
         servers.values().forEach(ApiServer::close);

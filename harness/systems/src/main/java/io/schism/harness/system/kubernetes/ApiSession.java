@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes, lists and watches objects through one API server. Used by one thread at a time. */
+/** Writes, lists and watches objects through one API server. Not thread-safe. */
 final class ApiSession implements GuardedObjects, Pages, StreamedRanges, Watches {
     private static final int CONFLICT = 409;
     private static final int NOT_FOUND = 404;
 
     private final ApiCalls calls;
-    /** Where the list goes on that was begun last, as the server wrote it; empty after the last page. */
+    /** The server's {@code continue} token for the most recent list; empty after the last page. */
     private String rest = "";
 
     ApiSession(ApiCalls calls) {
@@ -32,7 +32,7 @@ final class ApiSession implements GuardedObjects, Pages, StreamedRanges, Watches
     @Override
     public Attempt create(String key, String value, long lease) {
         if (lease != 0) {
-            throw new IllegalArgumentException("API servers take no leases from their users");
+            throw new IllegalArgumentException("API servers do not support leases on objects");
         }
         Answer answer = calls.call("POST", ApiObject.PATH, ApiObject.written(key, value, 0));
         return answer.status() == CONFLICT
@@ -73,7 +73,7 @@ final class ApiSession implements GuardedObjects, Pages, StreamedRanges, Watches
                 calls.call("GET", ApiObject.PATH + "?limit=1", "").object());
     }
 
-    /** Later pages are at the revision of the first because the server's own token says so. */
+    /** Ignores {@code revision}: the {@code continue} token pins later pages to the revision of the first. */
     @Override
     public Page page(String prefix, String after, int limit, long revision) {
         String further = after.isEmpty() ? "" : "&continue=" + URLEncoder.encode(rest, StandardCharsets.UTF_8);

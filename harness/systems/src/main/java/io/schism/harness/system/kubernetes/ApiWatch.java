@@ -18,14 +18,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch as Kubernetes' own clients keep it: the server ends each one after a while, and the next one goes on from the last revision that was told. Shortly
- * before the end the server sends a bookmark, which says how far it is, so short watches get many of them.
+ * A watch that resumes like those of Kubernetes clients: the server ends each request after a timeout, and the next
+ * request continues from the last delivered revision. The server sends a bookmark (a progress notification) shortly
+ * before the timeout, so a short timeout yields many bookmarks.
  */
 final class ApiWatch implements Watches.Watch {
     private static final int SECONDS = 3;
 
     private final ApiCalls calls;
-    /** Everything up to this revision was told. */
+    /** All events up to this revision have been delivered. */
     private long revision;
 
     private volatile Part part;
@@ -56,7 +57,8 @@ final class ApiWatch implements Watches.Watch {
     }
 
     /**
-     * A list as a watch tells it: first all objects, then what changes meanwhile, until the server's first bookmark says that this is all up to there.
+     * Performs a streaming list. The server sends all objects, then concurrent changes, and then a bookmark that marks
+     * the list as complete at its revision.
      */
     static Ranges.View list(ApiCalls calls) {
         Part part = new Part(calls, "sendInitialEvents=true&resourceVersionMatch=NotOlderThan");
@@ -80,13 +82,15 @@ final class ApiWatch implements Watches.Watch {
                 }
             }
             throw new StoreException(
-                    Kind.TIMEOUT, "no whole list within " + calls.deadline().toMillis() + " ms", null);
+                    Kind.TIMEOUT,
+                    "the list did not complete within " + calls.deadline().toMillis() + " ms",
+                    null);
         } finally {
             part.answer.cancel(true);
         }
     }
 
-    /** Does nothing: users cannot ask an API server for that. */
+    /** Does nothing, because API servers do not support progress requests. */
     @Override
     public void requestProgress() {}
 
@@ -95,7 +99,7 @@ final class ApiWatch implements Watches.Watch {
         part.answer.cancel(true);
     }
 
-    /** One request and what came of it. */
+    /** One HTTP watch request and the lines received from it. */
     private static final class Part implements Flow.Subscriber<String> {
         private static final String END = "";
 
@@ -105,7 +109,7 @@ final class ApiWatch implements Watches.Watch {
         private volatile @Nullable Throwable broken;
         private boolean ended;
 
-        /** {@code from} is the part of the query that says where it begins. */
+        /** Starts the request; {@code from} holds the query parameters that select the starting point. */
         Part(ApiCalls calls, String from) {
             latest = System.nanoTime()
                     + Duration.ofSeconds(SECONDS).plus(calls.deadline()).toNanos();
@@ -119,9 +123,9 @@ final class ApiWatch implements Watches.Watch {
         }
 
         /**
-         * The next line, or null when none comes within the time or the server has ended the watch.
+         * Returns the next line, or null if none arrives within the timeout or the server has ended the watch normally.
          *
-         * @throws StoreException when it has ended in another way
+         * @throws StoreException if the watch fails or outlives its server-side timeout
          */
         @Nullable String next(Duration within) {
             String line;
@@ -132,7 +136,8 @@ final class ApiWatch implements Watches.Watch {
                 return null;
             }
             if (line == null && System.nanoTime() > latest) {
-                throw new StoreException(Kind.TIMEOUT, "the watch is silent, and should have ended", null);
+                throw new StoreException(
+                        Kind.TIMEOUT, "the watch received no data and outlived its server-side timeout", null);
             }
             if (line == null || !line.equals(END)) {
                 return line;

@@ -15,16 +15,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Options and helpers for tests with containers. */
+/** Helpers for tests that run nodes in containers. */
 final class ContainerRuns {
     private ContainerRuns() {}
 
-    /** A cluster of etcd for all tests of a class. */
+    /** Returns an etcd cluster shared by all tests of a class. */
     static SharedCluster<DockerEnvironment> etcd(String run, int nodes) {
         return etcd(run, nodes, DockerEnvironment::create);
     }
 
-    /** The same, made in another way. */
+    /** Returns a shared etcd cluster whose environment is created by the given factory. */
     static SharedCluster<DockerEnvironment> etcd(
             String run, int nodes, BiFunction<DockerEngine, DockerOptions, DockerEnvironment> maker) {
         return new SharedCluster<>(
@@ -47,18 +47,18 @@ final class ContainerRuns {
                 });
     }
 
-    /** Nodes of this image, beside the side containers that the images have. */
+    /** Returns options that run nodes from the given image, with the standard sidecars. */
     static DockerOptions options(String run, int nodes, String image, LocalImages images, Path logs) {
         return new DockerOptions(
                 run, nodes, image, images.pod(), LocalImages::inImage, logs, Optional.empty(), Optional.empty());
     }
 
-    /** The side container of a node. */
+    /** Returns the name of a node's sidecar container. */
     static String side(String run, Node node) {
         return "schism-" + run + "-" + node + "-side";
     }
 
-    /** What a command prints in a side container. */
+    /** Runs a command in a sidecar container and returns its output. */
     static String look(DockerClient client, String side, String command) throws IOException {
         try (MachineShell shell = new MachineShell(
                 new ExecSession(client, side, "the container " + side, () -> {}, MachineShell.program()))) {
@@ -66,7 +66,7 @@ final class ContainerRuns {
         }
     }
 
-    /** A counter of the kernel for a pod's network, {@code /proc/net/snmp} or another that is written so. */
+    /** Reads a kernel network counter from {@code /proc/net/snmp} or a file of the same format. */
     static long counter(DockerClient client, String side, String file, String group, String name) throws IOException {
         List<String[]> lines = look(client, side, "cat /proc/net/" + file)
                 .lines()

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real etcd in real containers; one cluster serves all tests, and each leaves it healthy. */
+/** Runs etcd in real containers. All tests share one cluster and must leave it healthy. */
 @Timeout(600)
 class DockerEnvironmentTest {
     private static final Duration QUESTION = Duration.ofSeconds(1);
@@ -105,8 +105,12 @@ class DockerEnvironmentTest {
 
         assertThat(provisioning.replaceData(node, "new")).isTrue();
 
-        assertThat(provisioning.replaceData(node, "new")).as("it was used").isFalse();
-        assertThat(provisioning.replaceData(node, "old")).as("it is gone").isFalse();
+        assertThat(provisioning.replaceData(node, "new"))
+                .as("staged data is consumed")
+                .isFalse();
+        assertThat(provisioning.replaceData(node, "old"))
+                .as("old data is deleted")
+                .isFalse();
         provisioning.removeNode(node);
     }
 
@@ -188,7 +192,7 @@ class DockerEnvironmentTest {
         CLUSTER.awaitReady();
     }
 
-    /** How far the clock by which a node's server dates its answers is ahead of the harness' own, to the second. */
+    /** Returns how far the node's HTTP {@code Date} header is ahead of the harness clock, to the second. */
     private static Duration ahead(Node node) throws IOException, InterruptedException {
         InetSocketAddress address = cluster.clientAddress(node);
         HttpResponse<Void> answer = HttpClient.newHttpClient()
@@ -221,7 +225,7 @@ class DockerEnvironmentTest {
                         cluster.network().impose(new LinkImpairment.Drop(), List.of(new Link(Node.CLIENTS, other)))) {
             Await.until("packets on the cut links", () -> cut.affected() > 0);
             assertThat(etcd.healthy(cluster, other, QUESTION))
-                    .as("clients are cut from it")
+                    .as("node is partitioned from clients")
                     .isFalse();
             further.close();
             Await.until(
@@ -241,7 +245,7 @@ class DockerEnvironmentTest {
             long lost = 400 - arrived(link, "for i in {1..400}; do " + send(link) + "; done");
             Link spared = new Link(nodes.get(0), nodes.get(2));
 
-            // Five standard deviations to either side; the cluster's own packets are lost, too.
+            // Allow five standard deviations either way. The counter also includes the cluster's own packets.
             assertThat(lost).isBetween(40L, 120L).isLessThanOrEqualTo(loss.affected());
             assertThat(arrived(spared, "for i in {1..100}; do " + send(spared) + "; done"))
                     .isEqualTo(100);
@@ -260,19 +264,19 @@ class DockerEnvironmentTest {
             long bytes = arrived(link, muchForFourSeconds) * DATAGRAM;
             double seconds = (System.nanoTime() - begun) / 1e9;
 
-            // What is late by then is not counted; a second of bash may be cut short by up to one.
+            // Packets still queued at the end are not counted. Bash's SECONDS can shorten the loop by up to 1 s.
             assertThat(bytes).isBetween(4 * rate / 2L, (long) (65_536 + rate * seconds));
             assertThat(narrow.affected() * DATAGRAM).isGreaterThan(2 * bytes);
         }
         CLUSTER.awaitReady();
     }
 
-    /** A command that sends one datagram of {@link #DATAGRAM} bytes, its headers included, to a port where nobody listens. */
+    /** Returns a command that sends one datagram of {@link #DATAGRAM} bytes, including headers, to a closed port. */
     private static String send(Link link) {
         return "printf %0900d 0 >/dev/udp/" + cluster.pod(link.to()).address() + "/9";
     }
 
-    /** How many datagrams the receiving kernel sees while the command runs at the sender. */
+    /** Runs the command on the sender and returns how many datagrams the receiver's kernel counted. */
     private static long arrived(Link link, String command) throws IOException {
         String receiver = ContainerRuns.side(RUN, link.to());
         long before = ContainerRuns.counter(client(), receiver, "snmp", "Udp", "NoPorts");
@@ -287,7 +291,7 @@ class DockerEnvironmentTest {
         try (Limited wide = cpu.limit(node, 1.5)) {
             try (Limited tight = cpu.limit(node, 0.01)) {
                 assertThat(quota(node)).isEqualTo(1_000);
-                Await.until("held back", () -> tight.throttled() > 0);
+                Await.until("CPU is throttled", () -> tight.throttled() > 0);
             }
             assertThat(quota(node)).isEqualTo(150_000);
             assertThat(wide.throttled()).isNotNegative();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Faults that go through the engine alone, because its processes are not visible on this machine. */
+/** Tests faults that use only the Docker API, because container processes are not visible on this host. */
 @Timeout(600)
 class EngineElsewhereTest {
     private static final Node NODE = new Node("n1");

@@ -35,9 +35,9 @@ class EtcdContainersOperatorTest extends OperatorContract {
     @Override
     protected String answer(Action action) {
         return switch (action) {
-            case COMPACT -> "(was )?compacted (up to|beyond) revision \\d+.*";
+            case COMPACT -> "(was already )?compacted (up to|beyond) revision \\d+.*";
             case DEFRAGMENT -> "defragmented from [\\d,]+ to [\\d,]+ bytes";
-            case SNAPSHOT -> "gave a snapshot of [\\d,]+ bytes at revision [\\d,]+";
+            case SNAPSHOT -> "streamed a snapshot of [\\d,]+ bytes at revision [\\d,]+";
         };
     }
 }

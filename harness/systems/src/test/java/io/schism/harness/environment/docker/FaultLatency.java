@@ -26,9 +26,11 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Prints how long faults take from the decision to the effect on five containers of etcd that nobody uses, the first time apart from the
- * others. Started by hand, after {@code mvn -Dquick test-compile} and {@code mvn dependency:build-classpath}, with the harness' test class
- * path; arguments are faults, such as {@code pause@one}.
+ * Benchmark that prints how long each fault takes to inject and heal on five idle etcd containers. The first injection
+ * is reported separately.
+ *
+ * <p>Run it manually on the harness test class path, after {@code mvn -Dquick test-compile} and {@code mvn
+ * dependency:build-classpath}. Arguments are fault names, such as {@code pause@one}.
  */
 final class FaultLatency {
     private static final int TIMES = 10;
@@ -67,7 +69,7 @@ final class FaultLatency {
                     .add(ClockControl.class, cluster.clocks())
                     .add(FreezeControl.class, cluster.freezer())
                     .build();
-            out.printf("%-26s %8s %8s %8s %8s %8s   %s%n", "ms", "first", "least", "median", "9 in 10", "most", "heal");
+            out.printf("%-26s %8s %8s %8s %8s %8s   %s%n", "ms", "first", "min", "p50", "p90", "max", "heal");
             for (String label : arguments.length == 0 ? USUAL : List.of(arguments)) {
                 measure(label, controls, out);
                 Readiness.await(cluster, etcd, Duration.ofSeconds(60));

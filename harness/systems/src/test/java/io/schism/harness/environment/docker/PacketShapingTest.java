@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Packet faults between real containers, seen by the kernels at both ends. All tests share one cluster, and each leaves it healthy. */
+/**
+ * Tests packet faults between real containers, using kernel counters. All tests share one cluster and must leave it
+ * healthy.
+ */
 @Timeout(600)
 class PacketShapingTest {
     private static final String RUN = "packets-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
@@ -89,7 +92,7 @@ class PacketShapingTest {
             for (int i = 0; i < 5; i++) {
                 answer(link);
             }
-            // A kernel refuses every request for a connection that it sees, and it has seen each twice.
+            // The kernel sends one reset per connection attempt, and receives each attempt twice.
             assertThat(counter(two, "snmp", "Tcp", "OutRsts") - before).isGreaterThanOrEqualTo(10);
             assertThat(doubled.affected()).isGreaterThanOrEqualTo(5);
         }
@@ -135,7 +138,7 @@ class PacketShapingTest {
                         .isLessThan(deadline);
             }
         }
-        doublesPackets(); // by a shaper started anew
+        doublesPackets(); // starts a new shaper
     }
 
     @Test
@@ -168,10 +171,10 @@ class PacketShapingTest {
         return CLUSTER.environment().network();
     }
 
-    /** One answer in time is enough: a busy machine delays any of them. */
+    /** Waits for one response within the limit; a busy machine can delay any single probe. */
     private static void awaitAnswerWithin(Duration limit, Link probed) {
         Await.until(
-                "an answer within " + limit,
+                "a response within " + limit,
                 () -> answer(probed).filter(time -> time.compareTo(limit) < 0).isPresent());
     }
 
@@ -185,7 +188,7 @@ class PacketShapingTest {
                 .next();
     }
 
-    /** Values that take many packets each, by several clients at once. */
+    /** Writes values that span many packets, from several clients concurrently. */
     private static void writeMuch(Node node) {
         InetSocketAddress address = CLUSTER.environment().clientAddress(node);
         URI put = URI.create("http://" + address.getHostString() + ":" + address.getPort() + "/v3/kv/put");
@@ -198,9 +201,9 @@ class PacketShapingTest {
                                         .POST(BodyPublishers.ofString("{\"key\":\"Zm9v\",\"value\":\"" + value + "\"}"))
                                         .build(),
                                 BodyHandlers.discarding())
-                        .thenApply(answer -> answer.statusCode()))
+                        .thenApply(response -> response.statusCode()))
                 .toList();
-        assertThat(answers).allSatisfy(answer -> assertThat(answer.join()).isEqualTo(200));
+        assertThat(answers).allSatisfy(status -> assertThat(status.join()).isEqualTo(200));
     }
 
     private static long counter(Node node, String file, String group, String name) throws IOException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcd on machines; the fourth one is free. */
+/** Runs etcd over SSH on three machines, with a fourth as a spare. */
 final class EtcdMachinesOperatorTest extends OperatorContract {
     @TempDir
     static Path folder;

@@ -29,10 +29,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whether a failed call can have left, told by real sockets. */
+/** Uses real sockets to test whether failed calls are classified as sent or not sent. */
 @Timeout(60)
 class PinnedChannelTest {
-    /** For calls that are to time out, and for those that are not. */
+    /** Timeout for calls that are expected to time out. */
     private static final Duration SHORT = Duration.ofSeconds(1);
 
     private static final Duration LONG = Duration.ofSeconds(20);
@@ -147,7 +147,7 @@ class PinnedChannelTest {
             server.shutdownNow().awaitTermination();
             long limit = System.nanoTime() + Duration.ofSeconds(20).toNanos();
             while (put(channel) != Kind.NOT_SENT) {
-                // The channel has yet to hear that its connection is gone: what it sends there meanwhile is indefinite.
+                // Until the channel notices the closed connection, its calls are indeterminate.
                 assertThat(System.nanoTime()).isLessThan(limit);
             }
             for (int i = 0; i < 5; i++) {
@@ -159,7 +159,7 @@ class PinnedChannelTest {
             Kind kind = Await.until(
                     "the channel connects again",
                     Duration.ofMinutes(1),
-                    () -> Optional.of(put(channel)).filter(answer -> answer != Kind.NOT_SENT));
+                    () -> Optional.of(put(channel)).filter(result -> result != Kind.NOT_SENT));
             assertThat(kind).isEqualTo(Kind.UNAVAILABLE);
         } finally {
             server.shutdownNow();
@@ -182,12 +182,14 @@ class PinnedChannelTest {
             closing.close();
 
             assertThat(ended.get()).isEqualTo(Kind.UNAVAILABLE);
-            assertThat(waiting).as("another's call on the connection").isNotDone();
-            assertThat(put(closing)).as("after the end").isEqualTo(Kind.NOT_SENT);
+            assertThat(waiting)
+                    .as("another channel's call on the same connection")
+                    .isNotDone();
+            assertThat(put(closing)).as("after close").isEqualTo(Kind.NOT_SENT);
             assertThat(put(address, SHORT)).isEqualTo(Kind.TIMEOUT);
             assertThat(connections).hasValue(1);
             assertThat(put(address, SHORT)).isEqualTo(Kind.TIMEOUT);
-            assertThat(connections).as("after a time-out").hasValue(2);
+            assertThat(connections).as("after a timeout").hasValue(2);
         } finally {
             server.shutdownNow();
         }

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 
-/** The etcd on the PATH. */
+/** Creates etcd systems for tests, by default from the binary on the PATH. */
 final class Etcd {
     private Etcd() {}
 
-    /** Another program of etcd, by path or version. */
+    /** Creates a system from another binary, given by path or version. */
     static TestedSystem with(String program, Map<String, String> settings) {
         return new EtcdType().create(SystemOptions.local(settings, Optional.of(program)));
     }

@@ -76,7 +76,7 @@ class EtcdFlagsTest {
                         "--max-snapshots=2");
     }
 
-    /** One name for each flag: 3.7 does not start with {@code experimental-}, 3.5 not without it. */
+    /** Version 3.7 rejects the {@code experimental-} prefix, and 3.5 requires it. */
     @ParameterizedTest
     @CsvSource({
         "3.5.36, --snapshot-catchup-entries=10, --experimental-snapshot-catchup-entries=10",
@@ -92,7 +92,7 @@ class EtcdFlagsTest {
                 .doesNotContain(given.equals(flag) ? "" : given);
     }
 
-    /** A member does not start with a gate that it does not know; in an upgrade the versions differ. */
+    /** A member fails to start with an unknown gate, and versions differ during an upgrade. */
     @ParameterizedTest
     @CsvSource({
         "3.5.36, --experimental-initial-corrupt-check=true, ''",
@@ -108,7 +108,7 @@ class EtcdFlagsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"FastLeases=true, the gates are CompactHashCheck", "FastLeaseKeepAlive, write FastLeaseKeepAlive=true"})
+    @CsvSource({"FastLeases=true, choose one of CompactHashCheck", "FastLeaseKeepAlive, write FastLeaseKeepAlive=true"})
     void refusesFeatureGatesThatNoMemberWouldStartWith(String given, String mend) {
         assertThatThrownBy(() -> EtcdSettings.of(Map.of("feature-gates", given)))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Which image a run tests, over a machine and a registry that the tests make up. */
+/** Tests which image a run selects, with a fake machine and registry. */
 class EtcdReleaseTest {
     private static final Function<String, Optional<String>> NO_REGISTRY = reference -> Optional.of("no such host");
     private static final Function<String, Optional<String>> REGISTRY = reference -> Optional.empty();

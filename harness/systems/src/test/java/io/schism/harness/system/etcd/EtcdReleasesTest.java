@@ -77,7 +77,7 @@ class EtcdReleasesTest {
         assertThat(upgradeOf("3.6.11")).endsWith("3.7.0-rc.10/etcd");
     }
 
-    /** Before 3.5.26 an upgrade to 3.6 brings removed members back. */
+    /** Upgrading to 3.6 from a release before 3.5.26 resurrects removed members. */
     @Test
     void upgradesWithinTheMinorVersionFirstWhereEtcdAsksForIt() {
         assertThat(upgradeOf("3.5.9")).endsWith("3.5.16/etcd");

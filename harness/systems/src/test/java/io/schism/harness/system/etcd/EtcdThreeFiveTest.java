@@ -4,7 +4,7 @@ import io.schism.harness.system.SystemContract;
 import io.schism.harness.system.TestedSystem;
 import java.util.Map;
 
-/** Everything that etcd promises to the harness, of the newest 3.5 that was unpacked. */
+/** Runs the system contract against the newest cached etcd 3.5. */
 class EtcdThreeFiveTest extends SystemContract {
     @Override
     protected TestedSystem system() {

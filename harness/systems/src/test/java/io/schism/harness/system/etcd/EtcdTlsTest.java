@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three real members that know each other, and their clients, by certificates alone. */
+/** Tests a real three-member cluster with mutual TLS between peers and with clients. */
 @Timeout(600)
 class EtcdTlsTest {
     private static final Duration CALL = Duration.ofSeconds(20);
@@ -84,7 +84,7 @@ class EtcdTlsTest {
         assertThat(etcd.admin(cluster)
                         .orElseThrow()
                         .perform(Action.SNAPSHOT, cluster.nodes().get(0)))
-                .startsWith("gave a snapshot");
+                .startsWith("streamed a snapshot");
     }
 
     @Test
@@ -125,7 +125,9 @@ class EtcdTlsTest {
         }
     }
 
-    /** The peers' connections are sealed, yet pass through the proxies: each is cut and healed by itself. */
+    /**
+     * Peer connections are encrypted but still pass through the proxies, so each link can be partitioned and healed.
+     */
     @Test
     void isSplitLikeAPlainCluster() {
         Node leader = CLUSTER.awaitReady();
@@ -135,7 +137,7 @@ class EtcdTlsTest {
                 .toList();
         try (Imposed cut = cluster.network().impose(new LinkImpairment.Drop(), links)) {
             Await.until(
-                    "another leads",
+                    "a new leader",
                     SharedCluster.READY,
                     () -> etcd.leader(cluster, QUESTION).filter(other -> !other.equals(leader)));
             assertThat(cut.affected()).isPositive();

@@ -14,12 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class EtcdTypeTest {
-    /** The last row passes these checks, and fails for the program alone. */
+    /** The last row passes the version and workload checks, and fails only because the binary is missing. */
     @ParameterizedTest
     @CsvSource({
         "3.5.12, kubernetes, 'needs etcd 3.5.13 or later, not 3.5.12'",
-        "3.5.13, register, 'is for the workload kubernetes, not for register'",
-        "3.5.13, kubernetes, 'there is no program /nowhere/kube-apiserver'"
+        "3.5.13, register, 'requires --workload kubernetes, not register'",
+        "3.5.13, kubernetes, 'cannot find /nowhere/kube-apiserver'"
     })
     void saysWhatApiServersNeed(String version, String workload, String message, @TempDir Path folder)
             throws IOException {

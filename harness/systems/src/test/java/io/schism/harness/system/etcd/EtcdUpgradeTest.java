@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The etcd on the PATH and the newest 3.5 that was unpacked, in one cluster. */
+/** Mixes the etcd on the PATH and the newest cached 3.5 in one cluster. */
 @Timeout(900)
 class EtcdUpgradeTest {
     private static final Duration START = Duration.ofMinutes(3);

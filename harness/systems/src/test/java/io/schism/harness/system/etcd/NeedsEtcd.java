@@ -2,11 +2,11 @@ package io.schism.harness.system.etcd;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Skips a test where the release of etcd that it needs is missing, with the reason in one line. */
+/** Skips tests that need an etcd release that is not installed. */
 public final class NeedsEtcd {
     private NeedsEtcd() {}
 
-    /** A release, like "3.7", that was unpacked beside the etcd on the PATH. */
+    /** Skips the test unless a release of this minor version, such as "3.7", is in the cache. */
     public static void version(String version) {
         EtcdReleases releases = EtcdReleases.ofThisMachine();
         assumeTrue(

@@ -74,7 +74,7 @@ class RangeStreamTest {
                 for (int i = 0; i < 50; i++) {
                     store.put("s/" + i, "v" + i);
                 }
-                store.put("t", "not asked for");
+                store.put("t", "outside the prefix");
 
                 Ranges.View streamed = session.need(StreamedRanges.class).stream("s/");
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The answers are those that Kubernetes 1.37.3 gave. */
+/** Uses responses recorded from Kubernetes 1.37.3. */
 class ApiObjectTest {
     private static final String A = ApiObject.KEYS + "a";
 

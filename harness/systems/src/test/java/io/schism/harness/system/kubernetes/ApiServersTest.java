@@ -38,7 +38,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A real API server in front of a real member. */
+/** Tests a real API server in front of a real etcd member. */
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ApiServersTest {
@@ -143,16 +143,18 @@ class ApiServersTest {
         return List.of(names).stream().map(ApiObject.KEYS::concat).toArray(String[]::new);
     }
 
-    /** All events after one revision, until all up to the other have come. */
+    /** Returns the events after revision {@code after}, watching until revision {@code upTo} has been delivered. */
     private static List<Event> told(Session session, long after, long upTo) {
         List<Event> events = new ArrayList<>();
         long end = System.nanoTime() + CALL.toNanos();
         try (Watches.Watch watch = session.need(Watches.class).watch(ApiObject.KEYS, after + 1, true)) {
-            for (long told = after; told < upTo; ) {
-                assertThat(System.nanoTime()).as("the watch told %s", events).isLessThan(end);
+            for (long revision = after; revision < upTo; ) {
+                assertThat(System.nanoTime())
+                        .as("the watch delivered %s", events)
+                        .isLessThan(end);
                 Optional<Batch> batch = watch.next(Duration.ofSeconds(1));
                 batch.ifPresent(next -> events.addAll(next.events()));
-                told = batch.map(Batch::revision).orElse(told);
+                revision = batch.map(Batch::revision).orElse(revision);
             }
         }
         return events;

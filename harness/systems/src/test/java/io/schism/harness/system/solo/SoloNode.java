@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The program of the node: keys in memory behind a socket. A request and its answer are a line each: {@code get KEY}, {@code put KEY VALUE},
- * {@code cas KEY EXPECTED REPLACEMENT}; {@code = VALUE}, {@code none}, {@code ok} or {@code no}. Writes go to a journal before they are
- * acknowledged, unless there is none: then a killed node forgets.
+ * An in-memory key-value server with a line-based protocol. Requests are {@code get KEY}, {@code put KEY VALUE} and
+ * {@code cas KEY EXPECTED REPLACEMENT}; responses are {@code = VALUE}, {@code none}, {@code ok} and {@code no}. Writes
+ * are appended to a journal before they are acknowledged. Without a journal, a killed node loses its data.
  */
 final class SoloNode {
     private final Map<String, String> values = new HashMap<>();
@@ -40,7 +40,7 @@ final class SoloNode {
                         Files.newBufferedWriter(file.get(), StandardOpenOption.CREATE, StandardOpenOption.APPEND));
     }
 
-    /** Arguments: address, port, and the journal when there is to be one. */
+    /** Starts the server. Arguments: address, port, and an optional journal path. */
     public static void main(String[] arguments) throws IOException {
         SoloNode node = new SoloNode(arguments.length > 2 ? Optional.of(Path.of(arguments[2])) : Optional.empty());
         try (ServerSocket door =
@@ -63,7 +63,7 @@ final class SoloNode {
                 out.flush();
             }
         } catch (IOException gone) {
-            // the client has hung up
+            // The client disconnected.
         }
     }
 
@@ -82,7 +82,7 @@ final class SoloNode {
         journal.ifPresent(file -> {
             try {
                 file.write(key + " " + value + "\n");
-                file.flush(); // survives the process, though not a power failure
+                file.flush(); // survives a process crash, but not a power failure
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

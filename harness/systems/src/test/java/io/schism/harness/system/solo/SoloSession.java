@@ -16,7 +16,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A client with one connection, which it gives up after any error: a late answer must not be taken for the next one's. */
+/**
+ * A client with one connection. It disconnects after any error, so that a late response is not matched to the next
+ * request.
+ */
 final class SoloSession implements Session, KeyValue {
     private final InetSocketAddress address;
     private final int millis;
@@ -53,11 +56,11 @@ final class SoloSession implements Session, KeyValue {
         Socket socket = connected();
         try {
             socket.getOutputStream().write((request + "\n").getBytes(StandardCharsets.UTF_8));
-            // One answer a request, so nothing that belongs to a later one is read ahead.
+            // Each request has exactly one response, so the buffered reader cannot consume a later one.
             String answer = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
                     .readLine();
             if (answer == null) {
-                throw new IOException("the node has hung up");
+                throw new IOException("the server closed the connection");
             }
             return answer;
         } catch (IOException e) {
@@ -96,7 +99,7 @@ final class SoloSession implements Session, KeyValue {
                 open.close();
             }
         } catch (IOException e) {
-            return; // it is given up anyway
+            return; // the connection is discarded anyway
         }
     }
 }

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** One node, one JVM. */
+/** A single-node system that runs {@link SoloNode} in a JVM. */
 record SoloSystem(Settings settings) implements TestedSystem {
     @Override
     public String name() {

@@ -7,10 +7,10 @@ import io.schism.harness.system.TestedSystem;
 import io.schism.nemesis.schedule.Parameter;
 import java.util.List;
 
-/** What a third system costs: this package, and a line in {@code META-INF/services}. */
+/** A minimal external system. It needs only this package and an entry in {@code META-INF/services}. */
 public final class SoloType implements SystemType {
     static final Parameter<Boolean> JOURNAL =
-            Parameter.onOff("journal", true, "Whether a write is in a file before it is acknowledged.");
+            Parameter.onOff("journal", true, "Append each write to a journal before acknowledging it.");
 
     @Override
     public String name() {
@@ -19,7 +19,7 @@ public final class SoloType implements SystemType {
 
     @Override
     public String summary() {
-        return "Keys in the memory of a single node.";
+        return "A single-node in-memory key-value store.";
     }
 
     @Override
