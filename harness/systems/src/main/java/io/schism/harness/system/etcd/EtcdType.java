@@ -50,8 +50,8 @@ public final class EtcdType implements SystemType {
     }
 
     /**
-     * Also retains enough entries that no member needs a snapshot, because one assertion can fail spuriously when a
-     * snapshot arrives (etcd #20426).
+     * Enables assertions and retains enough entries that no member needs a snapshot, because one assertion can fail
+     * spuriously when a snapshot arrives (etcd #20426).
      */
     @Override
     public Map<String, String> selfChecks() {
