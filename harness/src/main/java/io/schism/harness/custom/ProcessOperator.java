@@ -139,7 +139,7 @@ final class ProcessOperator
 
     @Override
     public void transferLeadership(Node to) {
-        var unused = operator.agree("a transfer of leadership to " + to, PATIENCE, leader -> {
+        var unused = operator.agree("transfer leadership to " + to, PATIENCE, leader -> {
             if (leader.node().equals(to)) {
                 throw new FaultException(to + " leads already");
             }

@@ -12,11 +12,11 @@ import java.nio.file.Path;
 
 /** A cluster snapshot stored in a temporary file of the harness. Immutable. */
 public final class SavedFile implements SnapshotControl.Saved {
-    private final long position;
+    private final long revision;
     private final Path path;
 
-    private SavedFile(long position, Path path) {
-        this.position = position;
+    private SavedFile(long revision, Path path) {
+        this.revision = revision;
         this.path = path;
     }
 
@@ -29,12 +29,12 @@ public final class SavedFile implements SnapshotControl.Saved {
     /**
      * Writes a snapshot to a new temporary file.
      *
-     * @param position a revision that the snapshot is known to include
+     * @param revision a revision that the snapshot is known to include
      * @throws FaultException if the file cannot be written
      */
-    public static SavedFile of(long position, Content content) {
+    public static SavedFile of(long revision, Content content) {
         try {
-            SavedFile saved = new SavedFile(position, ScratchFiles.file("snapshot", ".db"));
+            SavedFile saved = new SavedFile(revision, ScratchFiles.file("snapshot", ".db"));
             try (OutputStream out = Files.newOutputStream(saved.path)) {
                 content.writeTo(out);
             } catch (IOException | RuntimeException e) {
@@ -75,7 +75,7 @@ public final class SavedFile implements SnapshotControl.Saved {
 
     @Override
     public long position() {
-        return position;
+        return revision;
     }
 
     @Override

@@ -54,13 +54,13 @@ final class EtcdLeases implements Leases {
      * usual timeout.
      */
     LeaseKeepAliveResponse renew(long lease) {
-        CompletableFuture<LeaseKeepAliveResponse> answer = new CompletableFuture<>();
+        CompletableFuture<LeaseKeepAliveResponse> future = new CompletableFuture<>();
         ClientCallStreamObserver<LeaseKeepAliveRequest> stream =
-                channel.stream(LeaseGrpc.getLeaseKeepAliveMethod(), answer::complete, answer::completeExceptionally);
+                channel.stream(LeaseGrpc.getLeaseKeepAliveMethod(), future::complete, future::completeExceptionally);
         try {
             stream.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
             LeaseKeepAliveResponse response =
-                    answerOf(answer, channel.deadline().toNanos());
+                    answerOf(future, channel.deadline().toNanos());
             if (response.getTTL() <= 0) {
                 throw new StoreException(
                         Kind.NOT_FOUND, "lease " + Long.toHexString(lease) + " has expired or was revoked", null);
@@ -71,9 +71,9 @@ final class EtcdLeases implements Leases {
         }
     }
 
-    private static <T> T answerOf(CompletableFuture<T> answer, long nanos) {
+    private static <T> T answerOf(CompletableFuture<T> future, long nanos) {
         try {
-            return answer.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
+            return future.get(Math.max(0, nanos), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof StoreException known
                     ? known

@@ -61,7 +61,7 @@ public final class EtcdType implements SystemType {
     @Override
     public String notes() {
         return """
-                ### Choosing a version
+                ### Which version is tested
 
                 - `--binary` takes a path, a name on the PATH, or a version. The default is `etcd` on the PATH.
                 - Versions are looked up in `$SCHISM_ETCD_DIR` (default: `~/.cache/schism/etcd`), as `VERSION/etcd` with `etcdctl`

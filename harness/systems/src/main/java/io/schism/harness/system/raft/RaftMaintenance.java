@@ -47,7 +47,7 @@ final class RaftMaintenance implements AdminControl {
     @Override
     public void transferLeadership(Node to) {
         AtomicBoolean asked = new AtomicBoolean();
-        var unused = operator.agree("a transfer of leadership to " + to, PATIENCE, channel -> {
+        var unused = operator.agree("transfer leadership to " + to, PATIENCE, channel -> {
             if (!NodeCall.inspect(channel, 0).node().equals(to.name())) {
                 asked.set(true);
                 return NodeCall.operate(channel, new Request.MoveLeader(to.name()));

@@ -35,14 +35,14 @@ final class RaftSnapshots implements SnapshotControl {
     @Override
     public long position() {
         return operator.agree(
-                "a look at its log",
+                "report its log index",
                 LOOK,
                 channel -> NodeCall.inspect(channel, 0).appliedIndex());
     }
 
     @Override
     public Saved save() {
-        return operator.agree("a snapshot", LOOK, channel -> {
+        return operator.agree("save a snapshot", LOOK, channel -> {
             long applied = NodeCall.inspect(channel, 0).appliedIndex();
             byte[] state = NodeCall.state(channel);
             return SavedFile.of(applied, out -> out.write(state));
