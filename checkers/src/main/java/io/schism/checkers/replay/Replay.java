@@ -113,8 +113,7 @@ public final class Replay implements Checker {
         private long judged;
         private long beyond;
         private final Map<String, Long> requests = new TreeMap<>();
-        /** Maps each node to the revision that its watch must reach, and the revision that it has reached. */
-        private final Map<Long, long[]> tellings = new TreeMap<>();
+        private final WatchProgress watchProgress = new WatchProgress();
 
         private final BudgetMeter meter;
         private @Nullable String spent;
@@ -218,7 +217,7 @@ public final class Replay implements Checker {
                 Fields fields = Fields.of(invocation.value());
                 long until = fields.number("until", 0);
                 if (until > 0) {
-                    tellings.computeIfAbsent(fields.number("node", 0), node -> new long[2])[0] = until;
+                    watchProgress.require(fields.number("node", 0), until);
                 }
             } catch (IllegalArgumentException e) {
                 findings.unfit(invocation, String.valueOf(e.getMessage()));
@@ -247,8 +246,7 @@ public final class Replay implements Checker {
             }
             if (request instanceof Changes asked) {
                 if (asked.until() > 0) {
-                    tellings.computeIfPresent(asked.node(), (node, telling) ->
-                            new long[] {telling[0], Math.max(telling[1], answer.position())});
+                    watchProgress.advance(asked.node(), answer.position());
                 }
                 if (asked.watched() != null) {
                     boolean opening = !asked.equals(continuations.remove(completion.process()));
@@ -468,19 +466,6 @@ public final class Replay implements Checker {
             return suspect;
         }
 
-        /** Describes a node whose watch did not reach the required revision, or returns null if there is none. */
-        private @Nullable String silent() {
-            for (Map.Entry<Long, long[]> each : tellings.entrySet()) {
-                long until = each.getValue()[0];
-                long told = each.getValue()[1];
-                if (told < until) {
-                    return "n" + (each.getKey() + 1) + " delivered events only up to revision " + told
-                            + "; expected revision " + until;
-                }
-            }
-            return null;
-        }
-
         private CheckResult result() {
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
             details.put("responses", judged);
@@ -498,7 +483,7 @@ public final class Replay implements Checker {
             } else if (judged == 0) {
                 nothing = "no request succeeded";
             } else {
-                nothing = silent();
+                nothing = watchProgress.describeLag();
             }
             return findings.result(
                     details,

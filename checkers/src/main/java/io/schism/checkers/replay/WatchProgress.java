@@ -1,0 +1,34 @@
+package io.schism.checkers.replay;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks whether the final watch of each node reached its target revision. Nodes count from 0. Not thread-safe. */
+final class WatchProgress {
+    private final Map<Long, Long> targets = new TreeMap<>();
+    private final Map<Long, Long> delivered = new HashMap<>();
+
+    /** Requires a node to deliver all events up to a revision. */
+    void require(long node, long revision) {
+        targets.put(node, revision);
+    }
+
+    /** Records that a node delivered all events up to a revision. */
+    void advance(long node, long revision) {
+        delivered.merge(node, revision, Math::max);
+    }
+
+    /** Describes the first node that did not reach its target, or returns null if all did. */
+    @Nullable String describeLag() {
+        for (Map.Entry<Long, Long> target : targets.entrySet()) {
+            long reached = delivered.getOrDefault(target.getKey(), 0L);
+            if (reached < target.getValue()) {
+                return "n" + (target.getKey() + 1) + " delivered events only up to revision " + reached
+                        + "; expected revision " + target.getValue();
+            }
+        }
+        return null;
+    }
+}
