@@ -64,7 +64,8 @@ class CheckCommandTest {
         assertThat(run.out().lines().toList()).hasSize(2).satisfies(lines -> {
             assertThat(lines.get(0)).startsWith("invalid ");
             assertThat(lines.get(1))
-                    .startsWith("    duplicate-id: Duplicate ID: generate")
+                    .startsWith("    Duplicate ID: generate")
+                    .endsWith(" [duplicate-id]")
                     .contains("returned 1, which");
         });
     }

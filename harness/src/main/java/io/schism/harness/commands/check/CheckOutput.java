@@ -98,7 +98,7 @@ interface CheckOutput {
                 return;
             }
             for (Evidence shown : evidence.subList(0, Math.min(SHOWN, evidence.size()))) {
-                detail(shown.title() + ": " + shown.contradiction());
+                detail(shown.contradiction() + " [" + shown.title() + "]");
             }
             if (evidence.size() > SHOWN) {
                 detail("… and " + (evidence.size() - SHOWN) + " more; --json shows them");
