@@ -141,7 +141,7 @@ final class ProcessOperator
     public void transferLeadership(Node to) {
         var unused = operator.agree("transfer leadership to " + to, PATIENCE, leader -> {
             if (leader.node().equals(to)) {
-                throw new FaultException(to + " leads already");
+                throw new FaultException(to + " is already the leader");
             }
             return leader.answer(() -> {
                 cluster.transferLeadership(leader.node().name(), process(operator.site(to)));

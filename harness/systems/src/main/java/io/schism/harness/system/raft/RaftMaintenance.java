@@ -53,7 +53,7 @@ final class RaftMaintenance implements AdminControl {
                 return NodeCall.operate(channel, new Request.MoveLeader(to.name()));
             }
             if (!asked.get()) {
-                throw new FaultException(to + " leads already");
+                throw new FaultException(to + " is already the leader");
             }
             return 0L; // the answer to the first try was lost
         });
