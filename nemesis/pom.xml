@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>nemesis</artifactId>
-  <description>Faults, their healings, their evidence and their schedule.</description>
+  <description>Schedules, injects, verifies and heals faults.</description>
 
   <dependencies>
     <dependency>

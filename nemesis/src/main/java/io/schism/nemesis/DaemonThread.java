@@ -2,25 +2,25 @@ package io.schism.nemesis;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Threads that do not keep the program alive. */
+/** Creates daemon threads, which do not keep the JVM alive. */
 public final class DaemonThread {
     private DaemonThread() {}
 
-    /** Starts one. */
+    /** Creates and starts a daemon thread. */
     public static Thread start(String name, Runnable work) {
         Thread thread = of(name, work);
         thread.start();
         return thread;
     }
 
-    /** One that has not started. */
+    /** Creates a daemon thread without starting it. */
     public static Thread of(String name, Runnable work) {
         Thread thread = new Thread(work, name);
         thread.setDaemon(true);
         return thread;
     }
 
-    /** Threads of a pool, all with this name. */
+    /** Returns a factory for daemon threads that all have the given name. */
     public static ThreadFactory named(String name) {
         return work -> of(name, work);
     }

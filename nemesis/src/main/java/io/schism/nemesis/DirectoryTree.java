@@ -9,14 +9,15 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** A directory and everything in it. */
+/** Deletes directories recursively. */
 public final class DirectoryTree {
     private DirectoryTree() {}
 
     /**
-     * Removes it. Links are removed, not followed. Files that disappear meanwhile are no error.
+     * Deletes a directory and its contents. Does not follow symbolic links, and ignores files that are deleted
+     * concurrently.
      *
-     * @throws IOException when something cannot be removed
+     * @throws IOException if a file cannot be deleted
      */
     public static void remove(Path directory) throws IOException {
         Files.walkFileTree(directory, new SimpleFileVisitor<>() {

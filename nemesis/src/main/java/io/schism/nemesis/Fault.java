@@ -4,35 +4,35 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Something bad that can be done to a cluster and undone. Injecting returns the healing, so the two cannot drift apart. A fault is
- * injected once; instances are used by one thread.
+ * A failure that can be injected into a cluster. Injection returns the handle that verifies and heals the fault, which
+ * keeps both halves in one place. Each instance is injected once and is not thread-safe.
  */
 public interface Fault {
-    /** What it does and to whom, for people: {@code pause n3}, {@code partition n1,n2 | n3,n4,n5}. */
+    /** Returns the display name, including the targets: {@code pause n3}, {@code partition n1,n2 | n3,n4,n5}. */
     String name();
 
-    /** Whom it hits and what that takes from the cluster, known before it is injected. */
+    /** Returns the nodes and links that this fault affects. Available before injection. */
     Impact impact();
 
     /**
-     * Looks at what it is about to change, for the record; changes nothing.
+     * Captures the state that the fault is about to change, for the fault log. Has no side effects.
      *
-     * @return what was seen, by name, values as JSON has them
+     * @return JSON-compatible values by name
      */
     default Map<String, Object> before() {
         return Map.of();
     }
 
-    /** How long it may wait for something itself while it is injected, such as a cluster that starts; so much longer it may take. */
+    /** Returns extra time to add to the injection timeout, for faults that block, for example on a cluster restart. */
     default Duration waits() {
         return Duration.ZERO;
     }
 
     /**
-     * Does it.
+     * Injects the fault.
      *
-     * @return how to undo it
-     * @throws FaultException when it could not be done; nothing is left half-done then
+     * @return the handle that verifies and heals it
+     * @throws FaultException if the injection failed; any partial effect has been rolled back
      */
     Healing inject();
 }

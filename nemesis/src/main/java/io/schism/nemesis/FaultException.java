@@ -1,6 +1,6 @@
 package io.schism.nemesis;
 
-/** A fault that could not be injected or healed; the message says what was tried and how to fix it. */
+/** Signals that a fault could not be injected or healed. The message says what failed and how to fix it. */
 public class FaultException extends RuntimeException {
     public FaultException(String message) {
         super(message);
@@ -11,8 +11,9 @@ public class FaultException extends RuntimeException {
     }
 
     /**
-     * Undoes what was done before a failure. If that fails too, it is added to the failure, which the caller throws. An interrupt, which may be the
-     * reason for the failure, is held back meanwhile.
+     * Runs a rollback after a failure. If the rollback also fails, its exception is added to {@code failure} as
+     * suppressed; the caller then throws {@code failure}. The interrupt flag, which may have caused the failure, is
+     * cleared during the rollback and restored afterwards.
      */
     public static void undo(RuntimeException failure, Runnable undoing) {
         boolean interrupted = Thread.interrupted();

@@ -1,6 +1,9 @@
 package io.schism.nemesis;
 
-/** The fault broke off after it had begun to destroy data that the system needs. What the system does from then on says nothing about it. */
+/**
+ * Signals that an injection failed after it began destroying data that the system needs. Later behavior does not count
+ * against the system.
+ */
 public final class HalfDoneException extends FaultException {
     public HalfDoneException(FaultException brokeOff) {
         super(String.valueOf(brokeOff.getMessage()), brokeOff);

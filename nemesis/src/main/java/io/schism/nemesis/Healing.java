@@ -2,24 +2,23 @@ package io.schism.nemesis;
 
 import java.util.function.Supplier;
 
-/** Undoes one injected fault and proves that it happened. Used by one thread. */
+/** A handle to an injected fault, used to verify and heal it. Not thread-safe. */
 public interface Healing extends AutoCloseable {
     /**
-     * Measures, while the fault is in force, that it really is: dropped bytes counted, process state read back, clock read back. May be
-     * called more than once, before {@link #close()}; the last answer counts.
+     * Verifies by measurement that the fault is in effect, for example by counting dropped bytes or reading the process
+     * state. May be called repeatedly before {@link #close()}; the last result counts.
      */
     Proof prove();
 
     /**
-     * Undoes the fault and nothing but this fault: others that overlap stay in force. Calling it again does nothing, unless it failed:
-     * then it tries again.
+     * Heals this fault, leaving overlapping faults active. Idempotent; after a failure, the next call retries.
      *
-     * @throws FaultException when it could not be undone; that is a finding
+     * @throws FaultException if the fault could not be healed, which is reported as a problem of the run
      */
     @Override
     void close();
 
-    /** A healing made of these two; {@code undo} may be called again. */
+    /** Creates a handle from a verification and a heal action. {@code undo} must be safe to call repeatedly. */
     static Healing of(Supplier<Proof> proof, Runnable undo) {
         return new Healing() {
             @Override

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a fault takes from the cluster while it is in force.
+ * The nodes and links that a fault affects while it is active.
  *
- * @param targets the nodes hit, in order of name, for the record
- * @param down those of them that do nothing meanwhile
- * @param cut the links on which nothing passes meanwhile
- * @param doubtful those of them whose data is lost or damaged until they are healed; never more than a minority at a time, because no
- *     system promises anything beyond that
+ * @param targets the targeted nodes, sorted by name, for the fault log
+ * @param down the targets that are out of service
+ * @param cut the links that drop all traffic
+ * @param doubtful the targets whose data is lost or corrupted until the fault is healed; limited to a minority at a
+ *     time, because no system guarantees anything beyond that
  */
 public record Impact(List<Node> targets, Set<Node> down, Set<Link> cut, Set<Node> doubtful) {
     public Impact {
@@ -22,22 +22,22 @@ public record Impact(List<Node> targets, Set<Node> down, Set<Link> cut, Set<Node
         doubtful = Set.copyOf(doubtful);
     }
 
-    /** The nodes do nothing meanwhile. */
+    /** Returns the impact of a fault that takes the nodes out of service. */
     public static Impact down(List<Node> nodes) {
         return new Impact(nodes, Set.copyOf(nodes), Set.of(), Set.of());
     }
 
-    /** The nodes are hit and go on working. */
+    /** Returns the impact of a fault that leaves its targets in service. */
     public static Impact on(List<Node> nodes) {
         return new Impact(nodes, Set.of(), Set.of(), Set.of());
     }
 
-    /** Nothing passes on these links meanwhile. */
+    /** Returns the impact of a fault that drops all traffic on the links. */
     public static Impact cut(List<Node> targets, Set<Link> links) {
         return new Impact(targets, Set.of(), links, Set.of());
     }
 
-    /** The nodes do nothing meanwhile, and their data is lost or damaged. */
+    /** Returns the impact of a fault that takes the nodes out of service and loses or corrupts their data. */
     public static Impact doubtful(List<Node> nodes) {
         return new Impact(nodes, Set.copyOf(nodes), Set.of(), Set.copyOf(nodes));
     }

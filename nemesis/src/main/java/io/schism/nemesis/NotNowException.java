@@ -1,8 +1,8 @@
 package io.schism.nemesis;
 
 /**
- * The fault needs something that the cluster did not give: its consent to a change of its members, or a snapshot that can be damaged.
- * Nothing was done, so the fault is left out, with this reason.
+ * Signals that a fault's precondition does not hold, for example because the cluster rejected a membership change or
+ * has no snapshot to corrupt. Nothing was changed, and the fault is skipped with this message as the reason.
  */
 public final class NotNowException extends FaultException {
     public NotNowException(FaultException refused) {

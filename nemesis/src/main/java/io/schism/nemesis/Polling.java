@@ -5,14 +5,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Looks at something again and again until it is as wanted. */
+/** Polls until a condition holds. */
 public final class Polling {
     private Polling() {}
 
     /**
-     * Looks at once, and then every {@code period}.
+     * Polls immediately and then once per {@code period}.
      *
-     * @return the first look that is as wanted; the last one when the limit has passed or the thread is interrupted, which it stays
+     * @return the first value that satisfies the condition, or the last value after a timeout or an interrupt; the
+     *     interrupt flag stays set
      */
     public static <T> T until(Predicate<T> wanted, Supplier<T> look, Duration period, Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
@@ -27,7 +28,7 @@ public final class Polling {
         }
     }
 
-    /** Sleeps so long; false when the thread is interrupted, which it stays. */
+    /** Sleeps for the given time. Returns false if interrupted, leaving the interrupt flag set. */
     public static boolean sleep(Duration time) {
         try {
             TimeUnit.NANOSECONDS.sleep(time.toNanos());

@@ -5,18 +5,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The measurement that a fault happened. Immutable.
+ * The result of verifying a fault. Immutable.
  *
- * @param happened whether the measurement shows the effect; a fault without it did not happen
- * @param idle whether it is in force beyond doubt, but the system gave it nothing to disturb; then it tested nothing, and that is nobody's mistake
- * @param sentence the measurement in words: {@code "18,204 bytes held on 12 links"}
- * @param measures the numbers behind the sentence, by name, values as JSON has them
+ * @param happened whether the measurement shows the fault's effect; an unverified fault is treated as not having
+ *     happened
+ * @param idle whether the fault is certainly active but had no activity to affect; it then tested nothing, which is not
+ *     an error
+ * @param sentence a description of the measurement: {@code "18,204 bytes blocked on 12 links"}
+ * @param measures the measured values by name, as JSON-compatible values
  */
 public record Proof(boolean happened, boolean idle, String sentence, Map<String, Object> measures) {
-    /** A measure of a power failure: so many nanoseconds before the proof, syncs ceased to end on all of its nodes. */
+    /**
+     * Measurement key of a power failure: the nanoseconds between blocking fsync on all targets and the verification.
+     */
     public static final String UNSYNCED_FOR = "unsyncedNanos";
 
-    /** Of a fault that has something to disturb. */
+    /** Creates the result for a fault that is not idle. */
     public Proof(boolean happened, String sentence, Map<String, Object> measures) {
         this(happened, false, sentence, measures);
     }

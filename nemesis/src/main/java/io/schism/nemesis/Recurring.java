@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does something again and again, on a thread of its own, while a fault is in force: cuts a flapping link, restarts one node after the other.
- * The first failure ends it and is kept for the proof. Safe for several threads.
+ * Repeats a step on its own thread while a fault is active, for example to flap a link or restart nodes in turn. The
+ * first failure ends the loop and is kept for the verification. Thread-safe.
  */
 public final class Recurring implements AutoCloseable {
     private static final Duration STEP_LIMIT = Duration.ofSeconds(20);
@@ -27,44 +27,44 @@ public final class Recurring implements AutoCloseable {
         this.thread = DaemonThread.of("nemesis " + name, this::run);
     }
 
-    /** One round. */
+    /** The action to repeat. */
     @FunctionalInterface
     public interface Step {
         /**
-         * Does it.
+         * Runs one round.
          *
-         * @param round 0, 1, …
-         * @return whether there is more to do
+         * @param round the zero-based round number
+         * @return whether to continue
          */
         boolean take(int round);
     }
 
-    /** Begins at once. */
+    /** Starts the loop. The first round runs immediately. */
     public static Recurring start(String name, Duration period, Step step) {
         Recurring recurring = new Recurring(name, period, step);
         recurring.thread.start();
         return recurring;
     }
 
-    /** How many rounds are done. */
+    /** Returns the number of completed rounds. */
     public int rounds() {
         return rounds.get();
     }
 
-    /** For the end of a proof's sentence: {@code "; then node n2 should be RUNNING and is DEAD"}, or nothing. */
+    /** Returns the failure as a suffix for a verification message ({@code "; then failed: …"}), or an empty string. */
     public String failureInWords() {
-        return failure().map(why -> "; then " + why.getMessage()).orElse("");
+        return failure().map(cause -> "; then failed: " + cause.getMessage()).orElse("");
     }
 
-    /** Why it ended early, if it did. */
+    /** Returns the failure that ended the loop early, if any. */
     public Optional<RuntimeException> failure() {
         return Optional.ofNullable(failure);
     }
 
     /**
-     * Ends it, and returns when the last round has ended. Calling it again does nothing.
+     * Stops the loop and waits for the current round to finish. Idempotent.
      *
-     * @throws FaultException when a round does not end
+     * @throws FaultException if the round does not finish in time
      */
     @Override
     public void close() {
@@ -76,7 +76,7 @@ public final class Recurring implements AutoCloseable {
         }
         if (thread.isAlive()) {
             thread.interrupt();
-            throw new FaultException(thread.getName() + " is still busy with round " + rounds.get());
+            throw new FaultException(thread.getName() + " timed out while finishing round " + rounds.get());
         }
     }
 

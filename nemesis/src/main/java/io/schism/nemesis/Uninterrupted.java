@@ -4,13 +4,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Undoes what an injection had begun before it failed, on a thread of its own. An injection that takes too long is interrupted, and on an
- * interrupted thread the undoing would fail at the first lock.
+ * Runs the rollback of a failed injection on a separate thread. An injection that times out is interrupted, and on the
+ * interrupted thread the rollback would fail at the first lock.
  */
 public final class Uninterrupted {
     private Uninterrupted() {}
 
-    /** Waits until it is done, even when interrupted, and throws what it throws. It must not need locks that the calling thread holds. */
+    /**
+     * Runs the rollback, waits for it uninterruptibly and rethrows its exception. The rollback must not need locks that
+     * the caller holds.
+     */
     public static void run(Runnable undoing) {
         FutureTask<Boolean> task = new FutureTask<>(undoing, true);
         start(task);
@@ -34,17 +37,17 @@ public final class Uninterrupted {
     }
 
     private static void start(FutureTask<Boolean> task) {
-        Thread thread = DaemonThread.of(Thread.currentThread().getName() + ", undoing", task);
+        Thread thread = DaemonThread.of(Thread.currentThread().getName() + ", rollback", task);
         try {
             thread.start();
         } catch (OutOfMemoryError e) {
-            task.run(); // no thread can be created: better on this one than not at all
+            task.run(); // cannot create a thread, so fall back to the current one
         }
     }
 
     private static RuntimeException failure(ExecutionException e) {
         return e.getCause() instanceof RuntimeException known
                 ? known
-                : new FaultException("undoing it broke down: " + e.getCause(), e);
+                : new FaultException("rollback failed: " + e.getCause(), e);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Faults: a {@link io.schism.nemesis.Fault} is injected and returns its {@link io.schism.nemesis.Healing}, which also proves, as
- * {@link io.schism.nemesis.Proof}, that the fault really happened.
+ * The core fault types. Injecting a {@link io.schism.nemesis.Fault} returns an {@link io.schism.nemesis.Healing}, which
+ * heals the fault and reports its measured effect as a {@link io.schism.nemesis.Proof}.
  */
 @NullMarked
 package io.schism.nemesis;

@@ -22,13 +22,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** All faults there are. Immutable; wrong names end in an {@link IllegalArgumentException} of one line that lists the right ones. */
+/**
+ * The catalog of all known faults. Immutable. Unknown names cause an {@link IllegalArgumentException} that lists the
+ * valid ones.
+ */
 public final class FaultCatalog {
     private static volatile ClassLoader providers = FaultCatalog.class.getClassLoader();
 
     private final List<FaultFamily> families;
 
-    /** A catalog of these families, names unique. */
+    /** Creates a catalog. Family names must be unique. */
     public FaultCatalog(List<FaultFamily> families) {
         this.families = List.copyOf(families);
         Set<String> seen = new HashSet<>();
@@ -39,12 +42,15 @@ public final class FaultCatalog {
         }
     }
 
-    /** From now on {@link #standard} looks for each {@link FaultProvider} with this loader, which has the class path as its parent. */
+    /**
+     * Sets the class loader in which {@link #standard} looks for {@link FaultProvider}s. Its parent must load the class
+     * path.
+     */
     public static void findProvidersIn(ClassLoader loader) {
         providers = loader;
     }
 
-    /** Everything that ships with Schism, and what each {@link FaultProvider} brings. */
+    /** Returns the catalog of the built-in faults and those of every {@link FaultProvider}. */
     public static FaultCatalog standard() {
         List<FaultFamily> families = new ArrayList<>();
         families.addAll(NetworkFaults.families());
@@ -56,40 +62,41 @@ public final class FaultCatalog {
         return new FaultCatalog(families);
     }
 
-    /** The families in the order in which they are shown. */
+    /** Returns the families in display order. */
     public List<FaultFamily> families() {
         return families;
     }
 
-    /** {@code partition}. */
+    /** Returns the family with the given name, such as {@code partition}. */
     public FaultFamily family(String name) {
         return families.stream()
                 .filter(family -> family.name().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("fault (" + name + ") is not known; take none, all or some of "
+                .orElseThrow(
+                        () -> new IllegalArgumentException("fault (" + name + ") is not known; use none, all or any of "
                                 + families.stream().map(FaultFamily::name).collect(Collectors.joining(", "))));
     }
 
-    /** {@code partition:halves}. */
+    /** Returns a variant of a family, such as {@code halves} of {@code partition}. */
     public FaultVariant variant(String fault, String name) {
         FaultFamily family = family(fault);
         return family.variant(name)
                 .orElseThrow(() -> new IllegalArgumentException("variant (" + name + ") of fault " + fault
-                        + " is not known; take one of "
+                        + " is not known; use one of "
                         + family.variants().stream().map(FaultVariant::name).collect(Collectors.joining(", "))));
     }
 
     /**
-     * Reads a list as {@code --faults} takes it: {@code none}, {@code all}, or {@code partition,kill@leader,clock:bump@one}.
+     * Parses a value of {@code --faults}: {@code none}, {@code all}, or a list such as
+     * {@code partition,kill@leader,clock:bump@one}.
      *
-     * @throws IllegalArgumentException in one line
+     * @throws IllegalArgumentException if the value is malformed or names an unknown fault
      */
     public FaultSelection parse(String list) {
         return FaultSelection.parse(this, Aliases.faults(list));
     }
 
-    /** The controls that faults of this selection may need. */
+    /** Returns the controls that the selected faults may need. */
     public Set<Control<?>> needs(FaultSelection selection) {
         return needs(selection.items().stream()
                 .flatMap(item -> family(item.fault()).variants().stream()
@@ -97,7 +104,7 @@ public final class FaultCatalog {
                                 item.variant().isEmpty() || item.variant().get().equals(variant.name()))));
     }
 
-    /** The controls that the faults of this plan need. */
+    /** Returns the controls that the plan's faults need. */
     public Set<Control<?>> needs(Plan plan) {
         return needs(plan.faults().stream().map(fault -> variant(fault.fault(), fault.variant())));
     }
@@ -107,19 +114,19 @@ public final class FaultCatalog {
     }
 
     /**
-     * What of the selection can be had here.
+     * Returns the selected faults that this environment and system support.
      *
-     * @param keepQuorum whether what can never spare the quorum is left out
-     * @throws IllegalArgumentException when something that was asked for by name cannot be had; one line with the reason and how to fix it
+     * @param keepQuorum whether to exclude faults that target a majority
+     * @throws IllegalArgumentException if a fault that was requested by name is unsupported
      */
     public Repertoire repertoire(FaultSelection selection, Controls controls, Profile profile, boolean keepQuorum) {
         return new RepertoireBuilder(this, selection, controls, profile, keepQuorum).build();
     }
 
     /**
-     * Checks that every fault of a plan is known, and takes the parameters that the plan sets.
+     * Checks that every fault in the plan exists and accepts its parameters.
      *
-     * @throws IllegalArgumentException for the first that does not; one line that lists the right ones
+     * @throws IllegalArgumentException for the first invalid fault, listing the valid names or values
      */
     public void check(Plan plan) {
         for (PlannedFault fault : plan.faults()) {
@@ -128,15 +135,15 @@ public final class FaultCatalog {
     }
 
     /**
-     * As {@link #check(Plan)}, and that every fault can be had here.
+     * Runs {@link #check(Plan)} and also checks that the controls support every fault.
      *
-     * @throws IllegalArgumentException for the first that cannot; one line with the reason and how to fix it
+     * @throws IllegalArgumentException for the first invalid or unsupported fault
      */
     public void check(Plan plan, Controls controls) {
         check(plan);
         for (PlannedFault fault : plan.faults()) {
             variant(fault.fault(), fault.variant()).refusal(controls).ifPresent(reason -> {
-                throw new IllegalArgumentException("fault " + fault.label() + " does not work here: " + reason);
+                throw new IllegalArgumentException("fault " + fault.label() + " is not supported here: " + reason);
             });
         }
     }

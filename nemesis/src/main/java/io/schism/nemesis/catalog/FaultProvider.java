@@ -4,10 +4,12 @@ import io.schism.nemesis.family.FaultFamily;
 import java.util.List;
 
 /**
- * Brings faults of your own. Name the class in a file {@code META-INF/services/io.schism.nemesis.catalog.FaultProvider}, on the class path or in what
- * {@code ./schism --plugin} names. It must be public, with a constructor without arguments; it may be made more than once.
+ * Service provider interface for custom faults. List the implementing class in
+ * {@code META-INF/services/io.schism.nemesis.catalog.FaultProvider}, on the class path or in a plugin passed to
+ * {@code ./schism --plugin}. The class must be public and have a no-argument constructor. It may be instantiated more
+ * than once.
  */
 public interface FaultProvider {
-    /** The families, under names that no other family has. */
+    /** Returns the provided fault families. Their names must differ from those of all other families. */
     List<FaultFamily> families();
 }

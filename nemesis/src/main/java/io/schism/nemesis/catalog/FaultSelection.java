@@ -11,12 +11,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What {@code --faults} asks for, checked against a catalog by {@link FaultCatalog#parse}.
+ * A value of {@code --faults}, validated by {@link FaultCatalog#parse}.
  *
- * @param items in the order asked for; empty means no faults
- * @param everything whether {@code all} was asked for: then what cannot be had here is left out instead of refused
- * @param targets whom faults may hit, from {@code --targets}; empty leaves that to the profile
- * @param onlyNamed variants that are left out unless they are named or everything is asked for, such as {@code partition:client-node}
+ * @param items the requested faults, in order; empty for no faults
+ * @param everything whether {@code all} was requested, in which case unsupported faults are skipped instead of rejected
+ * @param targets the allowed targets, from {@code --targets}; if empty, the intensity decides
+ * @param onlyNamed variants that run only if named or if {@code all} is requested, such as
+ *     {@code partition:client-node}
  */
 public record FaultSelection(List<Item> items, boolean everything, Set<Target> targets, Set<String> onlyNamed) {
     public FaultSelection {
@@ -25,25 +26,25 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         onlyNamed = Set.copyOf(onlyNamed);
     }
 
-    /** No faults. */
+    /** The empty selection. */
     public static final FaultSelection NONE = new FaultSelection(List.of(), false, Set.of(), Set.of());
 
-    /** The same, hitting only these; none given leaves it to the profile. */
+    /** Returns a copy restricted to the given targets. With an empty set, the intensity decides. */
     public FaultSelection hitting(Set<Target> only) {
         return new FaultSelection(items, everything, only, onlyNamed);
     }
 
-    /** The same, but these variants must be named. */
+    /** Returns a copy in which the given variants run only if named. */
     public FaultSelection leavingOut(Set<String> unlessNamed) {
         return new FaultSelection(items, everything, targets, unlessNamed);
     }
 
     /**
-     * One item: {@code kill}, {@code partition@leader}, {@code clock:bump@leader}.
+     * One list item, such as {@code kill}, {@code partition@leader} or {@code clock:bump@leader}.
      *
      * @param fault the family
-     * @param variant the one variant asked for, or empty for those that the profile takes
-     * @param target whom to hit, or empty for whom the profile hits
+     * @param variant the requested variant, or empty to let the intensity decide
+     * @param target the requested target, or empty to let the intensity decide
      */
     public record Item(String fault, Optional<String> variant, Optional<Target> target) {
         @Override
@@ -53,7 +54,10 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         }
     }
 
-    /** Reads {@code family[:variant][@target]}, separated by commas; or {@code none}; or {@code all}, without some: {@code all,-corrupt-file}. */
+    /**
+     * Parses a comma-separated list of {@code family[:variant][@target]}, or {@code none}, or {@code all} with optional
+     * exclusions: {@code all,-corrupt-file}.
+     */
     static FaultSelection parse(FaultCatalog catalog, String list) {
         List<String> words = List.of(list.strip().split("\\s*,\\s*", -1));
         if (words.contains("none") || words.contains("all")) {
@@ -63,7 +67,7 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         for (String word : words) {
             if (word.isEmpty()) {
                 throw new IllegalArgumentException("faults (" + list
-                        + ") has an empty item; write none, all or a list such as partition,kill,pause");
+                        + ") has an empty item; use none, all or a list such as partition,kill,pause");
             }
             items.add(item(catalog, word));
         }
@@ -73,9 +77,9 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
     private static FaultSelection noneOrAll(FaultCatalog catalog, String list, List<String> words) {
         boolean everything = words.contains("all");
         if (words.size() > 1 && !(everything && words.stream().allMatch(FaultSelection::allOrWithout))) {
-            throw new IllegalArgumentException(
-                    "faults (" + list + ") mixes " + (everything ? "all" : "none") + " with others; "
-                            + (everything ? "only all,-corrupt-file and the like can be" : "it must stand alone"));
+            throw new IllegalArgumentException("faults (" + list + ") mixes " + (everything ? "all" : "none")
+                    + " with other faults; "
+                    + (everything ? "all accepts only exclusions, such as all,-corrupt-file" : "use none alone"));
         }
         if (!everything) {
             return NONE;
@@ -122,8 +126,8 @@ public record FaultSelection(List<Item> items, boolean everything, Set<Target> t
         }
         FaultVariant variant = catalog.variant(what.substring(0, colon), what.substring(colon + 1));
         if (target.isPresent() && variant.targets().isEmpty()) {
-            throw new IllegalArgumentException("fault (" + word + ") says by its variant which nodes are hit; leave @"
-                    + target.get().word() + " out");
+            throw new IllegalArgumentException("fault (" + word + ") already has a target in its variant; remove @"
+                    + target.get().word());
         }
         return new Item(what.substring(0, colon), Optional.of(variant.name()), target);
     }

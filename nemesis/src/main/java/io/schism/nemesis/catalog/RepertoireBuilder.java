@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds out what of a {@link FaultSelection} can be had here. Used once, by one thread. */
+/** Determines which faults of a {@link FaultSelection} are available. Single-use and not thread-safe. */
 final class RepertoireBuilder {
     private final FaultCatalog catalog;
     private final FaultSelection selection;
@@ -49,14 +49,14 @@ final class RepertoireBuilder {
     private void addNamed(Item item, FaultVariant variant) {
         if (keepQuorum && variant.againstQuorum()) {
             throw new IllegalArgumentException("fault (" + item
-                    + ") takes the quorum away and --keep-quorum forbids that; leave one of the two out");
+                    + ") can break the quorum, which --keep-quorum forbids; remove the fault or the option");
         }
         variant.refusal(controls).ifPresent(reason -> {
             throw refused(item, reason);
         });
         if (!take(item, variant)) {
             throw new IllegalArgumentException(
-                    "fault (" + item + ") has no target with these --targets, --intensity and"
+                    "fault (" + item + ") has no target that matches --targets, --intensity and"
                             + " --keep-quorum; name one, such as " + item.fault() + ":" + variant.name() + "@one");
         }
     }
@@ -78,7 +78,7 @@ final class RepertoireBuilder {
         if (!some && !selection.everything()) {
             throw refused.isEmpty()
                     ? new IllegalArgumentException("fault (" + item
-                            + ") has no variant with these --targets, --intensity and"
+                            + ") has no variant that matches --targets, --intensity and"
                             + " --keep-quorum; name one, such as "
                             + FaultLabel.of(
                                     item.fault(), family.variants().get(0).name()))
@@ -87,7 +87,10 @@ final class RepertoireBuilder {
         leftOut.addAll(refused);
     }
 
-    /** Whether the variant is taken without being named: by {@code --targets} where it is about which nodes are hit, else by the profile. */
+    /**
+     * Returns whether to include a variant that was not named. {@code --targets} decides for target variants, and the
+     * intensity otherwise.
+     */
     private boolean wanted(Item item, FaultVariant variant) {
         boolean unasked = selection.everything()
                 ? variant.onlyOnDemand().isPresent()
@@ -105,7 +108,7 @@ final class RepertoireBuilder {
         return profile.takes(variant.profile());
     }
 
-    /** Takes the variant, unless there is nobody it may hit. */
+    /** Adds the variant, or returns false if none of its targets is allowed. */
     private boolean take(Item item, FaultVariant variant) {
         List<Target> targets = targets(item, variant);
         if (targets.isEmpty() && !variant.targets().isEmpty()) {
@@ -134,6 +137,6 @@ final class RepertoireBuilder {
     }
 
     private static IllegalArgumentException refused(Item item, String reason) {
-        return new IllegalArgumentException("fault (" + item + ") does not work here: " + reason);
+        return new IllegalArgumentException("fault (" + item + ") is not supported here: " + reason);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Which faults there are: {@link io.schism.nemesis.catalog.FaultCatalog} lists the families, reads {@code --faults}, checks plans, and
- * finds out what can be had here.
+ * The fault catalog. {@link io.schism.nemesis.catalog.FaultCatalog} lists the families, parses {@code --faults},
+ * validates plans and determines which faults are supported.
  */
 @NullMarked
 package io.schism.nemesis.catalog;

@@ -16,13 +16,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Sets the wall clock of nodes forward or back at once, all by the same amount.
+ * Jumps the wall clocks of the target nodes forward or back by the same offset.
  *
  * <h2>Phases</h2>
- * The clock jumps; held; it jumps back.
+ * The clock jumps, stays skewed for the hold time, and jumps back.
  *
  * <h2>Failure modes</h2>
- * A program that asks the kernel directly does not see the change. A node that restarts gets the same clock again.
+ * A program that reads the time with a direct system call is not affected. A restarted node keeps its skew.
  */
 record BumpClock(List<Node> nodes, Duration offset, Controls controls) implements Fault {
     static FaultVariant variant() {
@@ -39,7 +39,7 @@ record BumpClock(List<Node> nodes, Duration offset, Controls controls) implement
 
     @Override
     public String name() {
-        return "clock of " + Node.names(nodes) + " set by " + offset.toMillis() + " ms";
+        return "clock of " + Node.names(nodes) + " bumped by " + offset.toMillis() + " ms";
     }
 
     @Override

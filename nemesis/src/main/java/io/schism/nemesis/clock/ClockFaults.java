@@ -9,14 +9,14 @@ import java.util.Random;
 
 /** The family of clock faults. */
 public final class ClockFaults {
-    static final String EVIDENCE = "the clock, read back from the node";
+    static final String EVIDENCE = "the clock offset, read from the node";
 
-    /** By how much a clock is set; a plan may also set it back: {@code -300ms}. */
+    /** The clock offset. Negative values, such as {@code -300ms}, set the clock back. */
     static final Parameter<Duration> OFFSET = new Parameter<>(
             "offset",
-            "drawn, 11ms to 288s either way",
+            "random, 11ms to 288s in either direction",
             "how far the clock jumps; -5s sets it back",
-            "a time such as 5s or -300ms",
+            "a duration such as 5s or -300ms",
             Durations::parse);
 
     private static final double SMALLEST_EXPONENT = 6;
@@ -24,11 +24,11 @@ public final class ClockFaults {
 
     private ClockFaults() {}
 
-    /** In the order in which they are shown. */
+    /** Returns the families in display order. */
     public static List<FaultFamily> families() {
         return List.of(new FaultFamily(
                 "clock",
-                "Gives nodes a wrong time; no other clock of the machine changes.",
+                "Skews the clocks of the target nodes without affecting the host's clock.",
                 List.of(
                         BumpClock.variant(),
                         StrobeClock.variant(),
@@ -37,7 +37,9 @@ public final class ClockFaults {
                         DriftClock.ofMonotonicClock())));
     }
 
-    /** Either way by 1.5 to some power between 6 and 31 milliseconds: 11 ms to 288 s, small ones as likely as large ones (Jepsen's). */
+    /**
+     * Returns a random offset of ±1.5^n ms with n between 6 and 31, so log-uniform from 11 ms to 288 s, as in Jepsen.
+     */
     static Duration drawnOffset(Random random) {
         double exponent = SMALLEST_EXPONENT + random.nextDouble() * (LARGEST_EXPONENT - SMALLEST_EXPONENT);
         Duration size = Duration.ofMillis(Math.round(Math.pow(1.5, exponent)));

@@ -13,10 +13,13 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The clocks of the nodes, read back. A node that another fault has killed has no clock; then its last reading counts. Used by one thread.
+ * Measures the nodes' clock offsets. For a node that another fault has killed, the last reading is used. Not
+ * thread-safe.
  */
 final class ClockReadings {
-    /** A reading compares two clocks, read one after the other; a smaller difference could be the time between the two. */
+    /**
+     * The smallest significant offset. A reading compares two clocks sequentially, so less could be measurement delay.
+     */
     private static final Duration SMALLEST = Duration.ofMillis(5);
 
     private final String which;
@@ -32,21 +35,23 @@ final class ClockReadings {
         this.processes = processes;
     }
 
-    /** Of the {@code "clock"} or {@code "monotonic clock"} of these nodes; the last reading counts. */
+    /**
+     * Creates readings for a steady skew, where the latest reading counts. {@code which} names the clock in messages.
+     */
     static ClockReadings of(String which, List<Node> nodes, SharedProcesses processes) {
         return new ClockReadings(false, which, nodes, processes);
     }
 
-    /** Of clocks that are only sometimes wrong; the largest reading counts. */
+    /** Creates readings for an intermittent skew, where the largest reading counts. */
     static ClockReadings flickering(String which, List<Node> nodes, SharedProcesses processes) {
         return new ClockReadings(true, which, nodes, processes);
     }
 
     /**
-     * Reads every clock.
+     * Reads every node's clock.
      *
-     * @param share how far this fault has put the node's clock ahead, read back
-     * @param least how far it must be off at least, either way, to show the fault
+     * @param share returns the measured offset that is due to this fault
+     * @param least returns the minimum absolute offset that verifies the fault
      */
     Proof prove(Function<Node, Duration> share, Function<Node, Duration> least) {
         return Readings.ofRunning(

@@ -20,22 +20,22 @@ import java.util.Locale;
 import java.util.Random;
 
 /**
- * Lets a clock of nodes run too fast or too slow: the wall clock, or the monotonic clock by which they measure time-outs and leases.
+ * Makes a node's wall clock or monotonic clock run fast or slow. Nodes measure timeouts and leases with the latter.
  *
  * <h2>Phases</h2>
- * The clock begins to run away; held; it jumps back to the true time, the monotonic clock too.
+ * The clock drifts for the hold time and then jumps back to the true time, even if it is the monotonic clock.
  *
  * <h2>Failure modes</h2>
- * For some milliseconds the drift is smaller than the time that a reading takes: it is proved a little later. After a restart of the node
- * the drift begins anew. The monotonic clock is refused where the system waits on absolute times of it, as a JVM does: its sleeps would be
- * distorted without any clock being wrong.
+ * For the first few milliseconds the drift is too small to measure, so verification succeeds slightly later. The drift
+ * starts over when the node restarts. Monotonic drift is unsupported for systems that wait on absolute monotonic
+ * deadlines, such as a JVM, because it would distort their sleeps in a way that no real clock fault does.
  */
 record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls controls) implements Fault {
     private static final Parameter<Double> DRIFT = Parameter.number(
-            "drift", "drawn, -0.8 to 3", "seconds gained each second: 1 is twice as fast, -0.5 half as fast");
+            "drift", "random, -0.8 to 3", "seconds gained per second: 1 is twice as fast, -0.5 half as fast");
 
     static FaultVariant ofWallClock() {
-        return FaultVariant.of("Lets the wall clock run too fast or too slow.")
+        return FaultVariant.of("Makes the wall clock run too fast or too slow.")
                 .provedBy(ClockFaults.EVIDENCE)
                 .from(Profile.NIGHTLY)
                 .needs(Control.CLOCKS, ClockControl::refusal)
@@ -45,7 +45,7 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
     }
 
     static FaultVariant ofMonotonicClock() {
-        return FaultVariant.of("Lets the monotonic clock run too fast or too slow.")
+        return FaultVariant.of("Makes the monotonic clock run too fast or too slow.")
                 .provedBy(ClockFaults.EVIDENCE)
                 .from(Profile.NIGHTLY)
                 .needs(Control.CLOCKS, clocks -> clocks.refusal().or(clocks::monotonicRefusal))
@@ -59,7 +59,9 @@ record DriftClock(boolean monotonic, List<Node> nodes, double drift, Controls co
                 new DriftClock(monotonic, nodes, planned.get(DRIFT, drawn(random)), controls);
     }
 
-    /** Up to four times too fast, or down to a fifth of the true pace, and never so little that a second would not show it. */
+    /**
+     * Returns a random drift for a speed between 0.2 and 4 times normal, large enough to be measurable within a second.
+     */
     private static double drawn(Random random) {
         return random.nextBoolean() ? 0.2 + 2.8 * random.nextDouble() : -0.2 - 0.6 * random.nextDouble();
     }

@@ -20,17 +20,17 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Sets the wall clocks of all nodes, each to a time of its own.
+ * Gives the wall clock of every node a different random offset.
  *
  * <h2>Phases</h2>
- * Every clock jumps elsewhere; held; all jump back.
+ * All clocks jump, stay skewed for the hold time, and jump back.
  *
  * <h2>Failure modes</h2>
- * As for a bump.
+ * See {@link BumpClock}.
  */
 record ScrambleClocks(Map<Node, Duration> offsets, Controls controls) implements Fault {
     private static final Parameter<Duration> WITHIN =
-            Parameter.duration("within", "1m", "how far a clock may be off, forward or back");
+            Parameter.duration("within", "1m", "the maximum offset in either direction");
 
     static FaultVariant variant() {
         return FaultVariant.of("Sets every wall clock to a different time.")

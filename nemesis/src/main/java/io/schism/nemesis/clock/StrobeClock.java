@@ -3,6 +3,7 @@ package io.schism.nemesis.clock;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Plurals;
 import io.schism.nemesis.Proof;
 import io.schism.nemesis.Recurring;
 import io.schism.nemesis.family.Controls;
@@ -20,23 +21,23 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Lets the wall clock of nodes jump back and forth between the true time and another.
+ * Toggles the wall clocks of the target nodes between the true time and an offset.
  *
  * <h2>Phases</h2>
- * Jump, jump back, jump …; ends at the true time.
+ * The clock jumps once per period and ends at the true time.
  *
  * <h2>Failure modes</h2>
- * A jump that cannot be made ends the strobe and is reported.
+ * A failed jump ends the strobe and is reported.
  */
 record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls controls) implements Fault {
     private static final Parameter<Duration> PERIOD = Parameter.duration(
                     "period",
                     "250ms",
-                    "how long each of the two times lasts; every jump stops the process for some 50 ms, so much shorter is a pause")
+                    "the time between jumps; each jump stops the process for about 50 ms, so a much shorter period acts as a pause")
             .in("1ms or more", period -> period.toMillis() >= 1);
 
     static FaultVariant variant() {
-        return FaultVariant.of("Lets the wall clock jump back and forth.")
+        return FaultVariant.of("Makes the wall clock jump back and forth.")
                 .provedBy(ClockFaults.EVIDENCE)
                 .from(Profile.NIGHTLY)
                 .needs(Control.CLOCKS, ClockControl::refusal)
@@ -67,7 +68,7 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
                 PerNode.of(nodes, node -> controls.clocks().hold(node, new Skew(offset, 0), Skew.NONE));
         ClockReadings readings = ClockReadings.flickering("clock", nodes, controls.processes());
         Recurring strobe = Recurring.start(name(), period, round -> {
-            // The first round comes at once, but the jump made by inject must last a period.
+            // Round 0 runs immediately, but the initial jump must last a full period.
             if (round > 0) {
                 Skew next = round % 2 == 0 ? new Skew(offset, 0) : Skew.NONE;
                 nodes.forEach(node -> held.on(node).change(next));
@@ -84,7 +85,8 @@ record StrobeClock(List<Node> nodes, Duration offset, Duration period, Controls 
         Proof seen = readings.prove(node -> held.on(node).wallSeen(), node -> offset.dividedBy(2));
         return new Proof(
                 seen.happened() && strobe.failure().isEmpty(),
-                seen.sentence() + " at its worst of " + strobe.rounds() + " jumps" + strobe.failureInWords(),
+                seen.sentence() + " (maximum over " + Plurals.count(strobe.rounds(), "jump") + ")"
+                        + strobe.failureInWords(),
                 seen.measures());
     }
 }

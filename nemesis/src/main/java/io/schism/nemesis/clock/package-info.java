@@ -1,6 +1,6 @@
 /**
- * Faults of the clock: {@link io.schism.nemesis.clock.ClockFaults} lists the family. Each fault is one file; what several do to one clock
- * is added up by {@link io.schism.nemesis.family.SharedClocks}. All are proved by the clock, read back from the node.
+ * Clock faults, listed by {@link io.schism.nemesis.clock.ClockFaults}. {@link io.schism.nemesis.family.SharedClocks}
+ * sums overlapping skews. Every clock fault is verified by reading the node's clock.
  */
 @NullMarked
 package io.schism.nemesis.clock;

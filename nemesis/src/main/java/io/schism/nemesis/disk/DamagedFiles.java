@@ -36,38 +36,40 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flips bits in the log or the snapshot of one node while it is down, or cuts off the end, and starts the node on that.
+ * Stops a node, flips bits in or truncates its write-ahead log or snapshot, and starts it on the corrupted files.
  *
  * <h2>Phases</h2>
- * A snapshot is taken if one is to be damaged. The node is killed, damaged and started; it repairs itself, refuses to run or serves what it
- * has, and the proof says which. Then it is replaced by an empty member, the only sure way to undo the damage, and must serve again.
+ * If the snapshot is the target, one is taken first. The node is killed, corrupted and started. The verification
+ * reports whether it recovers, refuses to run or serves the data it has. Healing replaces it with an empty member, the
+ * only reliable way to undo the corruption, and waits until it is healthy.
  *
  * <h2>Failure modes</h2>
- * Hits a minority at most, together with wiped nodes: beyond that no system promises anything. A node that has no such file yet is started
- * again and the injection fails. A system that does not check its files may rightly be convicted while the fault lasts.
+ * At most a minority is corrupted or wiped at a time, because no system guarantees anything beyond that. If the file
+ * does not exist yet, the node is restarted and the injection fails. A system that does not checksum its files may
+ * legitimately fail the checks while this fault is active.
  */
 record DamagedFiles(Node node, Damage damage, long seed, Controls controls) implements Fault {
-    /** Less than the time limit of one measurement. */
+    /** Maximum time to wait for the node to start. Shorter than the verification timeout. */
     private static final Duration STARTS_AT_ONCE = Duration.ofSeconds(3);
 
-    private static final Parameter<Integer> BITS = Parameter.count("bits", "3", "how many bits are flipped");
+    private static final Parameter<Integer> BITS = Parameter.count("bits", "3", "the number of bits to flip");
 
     static FaultFamily family() {
         return new FaultFamily(
                 "corrupt-file",
-                "Stops a node, damages its files, and starts it again. Afterwards the node is replaced by an empty member.",
+                "Stops a node, corrupts its files and restarts it. Healing replaces the node with an empty member.",
                 List.of(
-                        variant("Flips bits in the log.", Part.WAL, Harm.FLIP, BITS),
-                        variant("Cuts off the end of the log.", Part.WAL, Harm.TRUNCATE),
+                        variant("Flips bits in the write-ahead log.", Part.WAL, Harm.FLIP, BITS),
+                        variant("Truncates the write-ahead log.", Part.WAL, Harm.TRUNCATE),
                         variant("Flips bits in the snapshot.", Part.SNAPSHOT, Harm.FLIP, BITS),
-                        variant("Cuts off the end of the snapshot.", Part.SNAPSHOT, Harm.TRUNCATE)));
+                        variant("Truncates the snapshot.", Part.SNAPSHOT, Harm.TRUNCATE)));
     }
 
     private static FaultVariant variant(String summary, Part part, Harm harm, Parameter<?>... parameters) {
         Damage usual = new Damage(part, harm, PlannedFault.USUAL.get(BITS));
         return FaultVariant.of(summary)
                 .provedBy(
-                        "the bytes that changed, and whether the node repairs itself, refuses to start or serves what it has")
+                        "the number of bytes changed, and whether the node recovers, refuses to start or serves the data it has")
                 .from(Profile.NIGHTLY)
                 .fewestNodes(3)
                 .needs(Control.DISKS, disks -> disks.refusal(usual))
@@ -106,24 +108,28 @@ record DamagedFiles(Node node, Damage damage, long seed, Controls controls) impl
         return new Damaged(dead, done);
     }
 
-    /** A young cluster may not have taken a snapshot yet. */
+    /** Requests a snapshot, because a new cluster may not have one yet. */
     private void askForASnapshot() {
         try {
             controls.find(Control.ADMINISTRATION).ifPresent(admin -> admin.perform(Action.SNAPSHOT, node));
         } catch (FaultException unable) {
-            return; // it may be down or cut off; then an older snapshot is damaged
+            return; // the node may be down or partitioned, so corrupt an older snapshot instead
         }
     }
 
-    /** How the node copes with the damage, once its start has ended. */
+    /** Describes the node's state after it was started on the corrupted files. */
     private String standing() {
         if (controls.processes().state(node) == State.DEAD) {
-            return "does not run on that";
+            return "is down after the corruption";
         }
-        return controls.cluster().healthy(node).orElse(true) ? "serves on that" : "runs and does not serve on that";
+        return controls.cluster().healthy(node).orElse(true)
+                ? "is healthy after the corruption"
+                : "is running but unhealthy after the corruption";
     }
 
-    /** The node may forget what it promised as soon as it starts, so it is started only when the fault is on record. */
+    /**
+     * Defers the start until the fault is recorded, because the node may lose acknowledged writes as soon as it starts.
+     */
     private final class Damaged implements Healing {
         private final Hold dead;
         private final Done done;
@@ -138,7 +144,7 @@ record DamagedFiles(Node node, Damage damage, long seed, Controls controls) impl
 
         @Override
         public synchronized Proof prove() {
-            String standing = startEnded() ? standing() : "is still starting on that";
+            String standing = startEnded() ? standing() : "is still starting after the corruption";
             Map<String, Object> measures = new LinkedHashMap<>();
             measures.put("node", node.name());
             measures.put("damage", done.sentence());
@@ -147,7 +153,10 @@ record DamagedFiles(Node node, Damage damage, long seed, Controls controls) impl
             return new Proof(done.changed() > 0, done.sentence() + "; " + node + " " + standing, measures);
         }
 
-        /** Not ended by the limit of one measurement: a node that was interrupted while it started would seem to refuse the files. */
+        /**
+         * Starts the node once, on a separate thread, and returns whether the attempt has finished. If the verification
+         * timeout interrupted the start, the node would appear to reject the files.
+         */
         private boolean startEnded() {
             FutureTask<Boolean> starting = start;
             if (starting == null) {
@@ -158,7 +167,7 @@ record DamagedFiles(Node node, Damage damage, long seed, Controls controls) impl
             try {
                 return starting.get(STARTS_AT_ONCE.toMillis(), TimeUnit.MILLISECONDS);
             } catch (ExecutionException refused) {
-                return true; // not starting on damaged files is a right answer; the proof says so
+                return true; // refusing to start on corrupted files is correct; the verification reports it
             } catch (TimeoutException slow) {
                 return false;
             } catch (InterruptedException e) {
@@ -167,7 +176,7 @@ record DamagedFiles(Node node, Damage damage, long seed, Controls controls) impl
             }
         }
 
-        /** When a step fails, calling it again goes on from there. */
+        /** Replaces the node with an empty member. After a failure, the next call resumes at the failed step. */
         @Override
         public synchronized void close() {
             MembershipControl membership = controls.get(Control.MEMBERSHIP);

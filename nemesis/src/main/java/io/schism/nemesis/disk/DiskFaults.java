@@ -7,7 +7,7 @@ import java.util.List;
 public final class DiskFaults {
     private DiskFaults() {}
 
-    /** In the order in which they are shown. */
+    /** Returns the families in display order. */
     public static List<FaultFamily> families() {
         return List.of(FailingDisk.family(), DamagedFiles.family(), PowerFailure.family());
     }

@@ -3,6 +3,7 @@ package io.schism.nemesis.disk;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Plurals;
 import io.schism.nemesis.Proof;
 import io.schism.nemesis.family.Controls;
 import io.schism.nemesis.family.FaultFamily;
@@ -26,60 +27,67 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
- * A disk that is full, slow, hung, throttled or read-only under a running node.
+ * Makes the disk of a running node full, slow, hung, throttled or read-only.
  *
  * <h2>Phases</h2>
- * The disk begins to fail; held; it works again, and a node that died of it is started again.
+ * The disk is impaired for the hold time. Healing restores it and restarts the node if it crashed.
  *
  * <h2>Failure modes</h2>
- * A node that wrote nothing meanwhile shows no effect, so there is no proof.
+ * The fault cannot be verified if the node writes nothing while it is active.
  *
- * @param stops whether a node with such a disk does nothing that counts
+ * @param stops whether the impairment takes the node out of service
  */
 record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, Controls controls) implements Fault {
     private static final Parameter<Duration> DELAY = Parameter.duration(
-                    "delay", "500ms", "how much longer every fsync takes")
+                    "delay", "500ms", "the delay added to every fsync")
             .in("more than 0", delay -> !delay.isZero());
     private static final Parameter<Duration> STATE_DELAY = Parameter.duration(
-                    "delay", "300ms", "how much longer every fsync of the data file takes")
+                    "delay", "300ms", "the delay added to every fsync of the database file")
             .in("more than 0", delay -> !delay.isZero());
-    private static final Parameter<Integer> WRITES = Parameter.count("writesPerSecond", "10", "how many writes pass");
+    private static final Parameter<Integer> WRITES =
+            Parameter.count("writesPerSecond", "10", "the maximum number of writes per second");
 
     static FaultFamily family() {
         return new FaultFamily(
                 "disk",
                 "Makes the disk of a running node fail.",
                 List.of(
-                        variant("No space is left.", Profile.NIGHTLY, true, planned -> new DiskImpairment.Full()),
                         variant(
-                                "Every fsync takes longer.",
+                                "Fails writes because the disk is full.",
+                                Profile.NIGHTLY,
+                                true,
+                                planned -> new DiskImpairment.Full()),
+                        variant(
+                                "Delays every fsync.",
                                 Profile.CALM,
                                 false,
                                 planned -> new DiskImpairment.SlowSync(planned.get(DELAY)),
                                 DELAY),
                         slowState(),
                         variant(
-                                "Reads and writes hang until it is over.",
+                                "Blocks reads and writes until the fault is healed.",
                                 Profile.NIGHTLY,
                                 true,
                                 planned -> new DiskImpairment.Hung()),
                         variant(
-                                "Only a few writes pass each second.",
+                                "Allows only a few writes per second.",
                                 Profile.NIGHTLY,
                                 false,
                                 planned -> new DiskImpairment.Throttled(planned.get(WRITES)),
                                 WRITES),
                         variant(
-                                "Every write fails.",
+                                "Fails every write.",
                                 Profile.NIGHTLY,
                                 true,
                                 planned -> new DiskImpairment.ReadOnly())));
     }
 
-    /** Only for systems with a data file that they write apart from the log, which are those that can defragment it. */
+    /**
+     * Requires a database file separate from the log. Support for defragmentation indicates that the system has one.
+     */
     private static FaultVariant slowState() {
         return variant(
-                "Every fsync of the data file takes longer, not of the log; the node applies late what was agreed.",
+                "Delays every fsync of the database file, but not of the log, so the node applies committed entries late.",
                 Profile.NIGHTLY,
                 false,
                 planned -> new DiskImpairment.SlowState(planned.get(STATE_DELAY)),
@@ -107,7 +115,7 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
         FaultVariant.Builder described = FaultVariant.of(summary);
         able.ifPresent(action -> described.needs(Control.ADMINISTRATION, admin -> admin.refusal(action)));
         return described
-                .provedBy("how many operations failed or were held up")
+                .provedBy("the number of disk operations that failed or were delayed")
                 .from(profile)
                 .needs(Control.DISKS, disks -> disks.refusal(usual))
                 .parameters(parameters)
@@ -132,7 +140,7 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
     public Healing inject() {
         PerNode<Impaired> failing =
                 PerNode.of(nodes, node -> controls.get(Control.DISKS).impair(node, impairment));
-        // A node that was dead and has just started has not used its disk yet. That takes nothing from what was proved.
+        // Keep an earlier successful verification: a node that has just restarted has not used its disk yet.
         AtomicReference<Proof> best = new AtomicReference<>();
         return Healing.of(
                 () -> best.accumulateAndGet(
@@ -148,6 +156,7 @@ record FailingDisk(DiskImpairment impairment, boolean stops, List<Node> nodes, C
     }
 
     private static Reading read(Node node, long affected) {
-        return new Reading(affected > 0, affected + " disk operations of " + node + " failed or held up", affected);
+        return new Reading(
+                affected > 0, Plurals.count(affected, "disk operation") + " failed or delayed on " + node, affected);
     }
 }

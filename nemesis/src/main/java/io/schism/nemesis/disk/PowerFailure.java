@@ -25,20 +25,21 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Kills nodes and loses what they have written and never synced. A system that syncs before it acknowledges loses nothing, even when all
- * nodes fail at once.
+ * Kills nodes and discards their unsynced writes. A system that calls fsync before it acknowledges a write loses
+ * nothing, even if all nodes fail at once.
  *
  * <h2>Phases</h2>
- * First every sync on every node is held up: that is the moment of the failure. The kills that follow are not simultaneous, and otherwise one
- * node could sync what another, already dead, could not. Then all are killed and lose what was unsynced; held dead against every other
- * fault; started again on what is left.
+ * First, fsync is blocked on every target, which marks the moment of the failure. The kills are not simultaneous, so
+ * otherwise one node could sync a write that an already dead node could not. The nodes are then killed, lose their
+ * unsynced writes and stay dead for the hold time. Healing restarts them on the remaining data.
  *
  * <h2>Failure modes</h2>
- * The proof is that the loss was carried out on every node. It may be of no bytes: a careful system loses none. It also says since when no sync could end.
+ * The fault is verified once unsynced writes were discarded on every target, even if that was 0 bytes. The verification
+ * also records when fsync was blocked.
  */
 record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses processes) implements Fault {
     private static final Duration MOMENT = Duration.ofMillis(300);
-    /** Longer than the kills take. */
+    /** An fsync delay that outlasts the kills. */
     private static final Duration NEVER = Duration.ofMinutes(1);
 
     static FaultFamily family() {
@@ -46,7 +47,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
                 "power",
                 "Simulates a power failure: the target is killed, and writes that were not synced are lost.",
                 FaultVariant.of("Cuts the power of %s; unsynced writes are lost.")
-                        .provedBy("that the loss was carried out, and of how many bytes; a careful system loses none")
+                        .provedBy("the number of unsynced bytes discarded on each node, which may be 0")
                         .needs(Control.DISKS, DiskControl::lossRefusal)
                         .forEachTarget((planned, nodes, controls, random) ->
                                 new PowerFailure(nodes, controls.get(Control.DISKS), controls.processes())));
@@ -76,7 +77,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
                 Uninterrupted.run(dead::close);
                 throw e;
             }
-            // Closing stalled again does nothing, unless it failed before.
+            // Closing stalled again is a no-op unless the first attempt failed.
             return Healing.of(() -> proof(lost, since), () -> {
                 stalled.close();
                 dead.close();
@@ -86,7 +87,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
         }
     }
 
-    /** A node that acknowledges without waiting for a sync does so in this time. */
+    /** Waits with fsync blocked, giving a node that does not wait for fsync time to acknowledge writes. */
     private static void awaitMoment() {
         if (!Polling.sleep(MOMENT)) {
             throw new FaultException("interrupted before the power failed");
@@ -98,7 +99,7 @@ record PowerFailure(List<Node> nodes, DiskControl disks, SharedProcesses process
         lost.forEach((node, bytes) -> measures.put(node.name(), bytes));
         measures.put(Proof.UNSYNCED_FOR, System.nanoTime() - stalledSince);
         String words = lost.entrySet().stream()
-                .map(entry -> String.format(Locale.ROOT, "%,d of %s", entry.getValue(), entry.getKey()))
+                .map(entry -> String.format(Locale.ROOT, "%,d on %s", entry.getValue(), entry.getKey()))
                 .collect(Collectors.joining(", "));
         return new Proof(lost.size() == nodes.size(), "unsynced bytes lost: " + words, measures);
     }

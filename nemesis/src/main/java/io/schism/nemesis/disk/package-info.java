@@ -1,5 +1,5 @@
 /**
- * Faults of the disk: {@link io.schism.nemesis.disk.DiskFaults} lists the families. Each fault is one file over
+ * Disk faults, listed by {@link io.schism.nemesis.disk.DiskFaults} and injected through
  * {@link io.schism.nemesis.target.DiskControl}.
  */
 @NullMarked

@@ -20,11 +20,11 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * What the faults of one run can use: the ports that the environment and the system provide, and the processes and clocks that overlapping
- * faults share. Made once a run. Safe for several threads, as its ports are.
+ * The controls available to the faults of one run: the ports provided by the environment and the system, plus the
+ * process and clock state shared by overlapping faults. Created once per run. Thread-safe.
  */
 public final class Controls {
-    /** How long the cluster is asked for its leader before any node is taken instead. */
+    /** Maximum time to wait for a leader before falling back to an arbitrary node. */
     private static final Duration ELECTION = Duration.ofSeconds(2);
 
     private static final Duration BETWEEN = Duration.ofMillis(100);
@@ -41,59 +41,59 @@ public final class Controls {
         clocks = port(ClockControl.class).map(control -> new SharedClocks(control, processes, System::nanoTime));
     }
 
-    /** Begins with the ports that every environment has. */
+    /** Returns a builder with the ports that every environment provides. */
     public static Builder builder(ClusterView cluster, ProcessControl processes, NetworkControl network) {
         return new Builder(cluster, processes).add(NetworkControl.class, network);
     }
 
-    /** Who is in the cluster and who leads it. */
+    /** Returns the view of the cluster's members and leader. */
     public ClusterView cluster() {
         return cluster;
     }
 
-    /** All members, in order of name. */
+    /** Returns all members, sorted by name. */
     public List<Node> nodes() {
         return cluster.nodes();
     }
 
-    /** Impairs the network. */
+    /** Returns the network control. */
     public NetworkControl network() {
         return get(Control.LINKS);
     }
 
-    /** The nodes' processes, shared by overlapping faults. */
+    /** Returns the nodes' processes, shared by overlapping faults. */
     public SharedProcesses processes() {
         return processes;
     }
 
-    /** The nodes' clocks, shared by overlapping faults; only for faults that need {@link Control#CLOCKS}. */
+    /** Returns the nodes' clocks, shared by overlapping faults. Requires {@link Control#CLOCKS}. */
     public SharedClocks clocks() {
         return clocks.orElseThrow();
     }
 
-    /** The port, if there is one. */
+    /** Returns the port for a control, or empty if it is not provided. */
     public <P> Optional<P> find(Control<P> control) {
         return port(control.port());
     }
 
-    /** The port; only for faults that say they need it. */
+    /** Returns the port for a control that the fault has declared as needed. */
     public <P> P get(Control<P> control) {
-        return find(control).orElseThrow(() -> new IllegalStateException("there is no port for " + control.words()));
+        return find(control).orElseThrow(() -> new IllegalStateException("no port provides " + control.words()));
     }
 
     private <P> Optional<P> port(Class<P> type) {
         return Optional.ofNullable(ports.get(type)).map(type::cast);
     }
 
-    /** The nodes that this target means now. */
+    /** Resolves a target to nodes, using the current cluster state. */
     public List<Node> draw(Target target, Random random) {
         return target.draw(nodes(), this::leader, random);
     }
 
     /**
-     * The nodes that the plan names for this fault, in its order; empty when it names none.
+     * Returns the nodes that the plan names for this fault, in the plan's order, or an empty list.
      *
-     * @throws FaultException when there is no such node
+     * @throws FaultException if a named node does not exist
      */
     public List<Node> named(PlannedFault planned) {
         String names = planned.get(PlannedFault.NODES);
@@ -105,16 +105,19 @@ public final class Controls {
                         .filter(node -> node.name().equals(name.strip()))
                         .findFirst()
                         .orElseThrow(() -> new FaultException("the plan names " + name.strip()
-                                + ", which is no node of this cluster: " + Node.names(nodes()))))
+                                + ", which is not in the cluster; use one of " + Node.names(nodes()))))
                 .toList();
     }
 
-    /** The leader now; waits two seconds for an election to end, for faults that follow each other closely; empty when there is none. */
+    /**
+     * Returns the current leader, or empty if there is none. Waits up to 2 s, because a previous fault may have
+     * triggered an election.
+     */
     public Optional<Node> leader() {
         return Polling.until(Optional::isPresent, cluster::leader, BETWEEN, ELECTION);
     }
 
-    /** Collects the ports. Not safe for several threads. */
+    /** Collects the ports. Not thread-safe. */
     public static final class Builder {
         private final ClusterView cluster;
         private final ProcessControl processes;
@@ -131,7 +134,7 @@ public final class Controls {
             return this;
         }
 
-        /** Adds a port, if there is one. */
+        /** Adds a port if it is present. */
         public <P> Builder add(Class<P> type, Optional<? extends P> port) {
             port.ifPresent(there -> ports.put(type, there));
             return this;

@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Faults that belong together under one name of {@code --faults}. Immutable.
+ * A group of related faults with one name in {@code --faults}. Immutable.
  *
- * @param name {@code partition}, {@code kill}, …; also the {@code f} of the fault's operations in the history
- * @param summary what its faults do, a sentence
- * @param variants at least one, names unique
+ * @param name the family name, such as {@code partition}; also the {@code f} of its operations in the history
+ * @param summary a one-sentence description
+ * @param variants at least one variant, with unique names
  */
 public record FaultFamily(String name, String summary, List<FaultVariant> variants) {
     public FaultFamily {
@@ -18,7 +18,8 @@ public record FaultFamily(String name, String summary, List<FaultVariant> varian
         Set<String> seen = new HashSet<>();
         for (FaultVariant variant : variants) {
             if (!seen.add(variant.name())) {
-                throw new IllegalArgumentException("fault family " + name + " has two variants " + variant.name());
+                throw new IllegalArgumentException(
+                        "fault family " + name + " has two variants named " + variant.name());
             }
         }
         if (variants.isEmpty()) {
@@ -26,7 +27,7 @@ public record FaultFamily(String name, String summary, List<FaultVariant> varian
         }
     }
 
-    /** The variant of this name, or empty. */
+    /** Returns the variant with the given name, if any. */
     public Optional<FaultVariant> variant(String wanted) {
         return variants.stream()
                 .filter(variant -> variant.name().equals(wanted))

@@ -19,13 +19,13 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * One way to do a fault of a family, described once: plans are checked, the controls it needs found, and {@code doctor} and the reference
- * page written from this. Immutable.
+ * One variant of a fault family. This single description drives plan validation, the required controls,
+ * {@code doctor} and the reference page. Immutable.
  *
  * <pre>{@code
  * FaultVariant.of("Sets the wall clock forward or back.")
- *         .provedBy("the clock, read back from the node")
- *         .needs(Control.CLOCKS, ClockControl::refusal)
+ *         .verifiedBy("the clock offset, read from the node")
+ *         .needs(Control.CLOCKS, ClockControl::unsupportedReason)
  *         .parameters(OFFSET)
  *         .targets(Target.values())
  *         .named("bump", (planned, nodes, controls, random) -> new BumpClock(…));
@@ -66,62 +66,62 @@ public final class FaultVariant {
         this.factory = factory;
     }
 
-    /** Begins the description with what it does, a sentence; {@code %s} in it stands for which nodes are hit. */
+    /** Starts a description with a one-sentence summary, in which {@code %s} stands for the target. */
     public static Builder of(String summary) {
         return new Builder(summary);
     }
 
-    /** {@code halves}; unique in its family. */
+    /** Returns the name, such as {@code halves}, which is unique within the family. */
     public String name() {
         return name;
     }
 
-    /** What it does, a sentence. */
+    /** Returns the one-sentence description. */
     public String summary() {
         return summary;
     }
 
-    /** What proves that it happened. */
+    /** Returns a description of the measurement that verifies the fault. */
     public String evidence() {
         return evidence;
     }
 
-    /** The calmest profile that draws it by itself. */
+    /** Returns the lowest intensity that includes this variant by default. */
     public Profile profile() {
         return profile;
     }
 
-    /** Whether it is done in a moment, so that there is nothing to hold. */
+    /** Returns whether the fault is instantaneous and so has no hold time. */
     public boolean momentary() {
         return momentary;
     }
 
-    /** Whether it takes the leader out of service, so that the cluster needs another one. */
+    /** Returns whether the fault takes the leader out of service and forces an election. */
     public boolean deposing() {
         return deposing;
     }
 
-    /** Why it is only done when asked for by name and never part of {@code all}; empty for others. */
+    /** Returns why this variant must be requested by name and is excluded from {@code all}, or empty if it is not. */
     public Optional<String> onlyOnDemand() {
         return onlyOnDemand;
     }
 
-    /** Whom it hits, when that is what the variant is about: {@code kill@leader}. */
+    /** Returns the fixed target of a variant that is named after one, such as {@code kill@leader}. */
     public Optional<Target> target() {
         return target;
     }
 
-    /** Whom a plan may let it hit: {@code clock:bump@leader}; empty when there is no choice. */
+    /** Returns the targets that a plan may choose, as in {@code clock:bump@leader}. Empty if there is no choice. */
     public List<Target> targets() {
         return targets;
     }
 
-    /** Whether it takes the quorum away, always or by chance. */
+    /** Returns whether the fault can break the quorum. */
     public boolean againstQuorum() {
         return !momentary && target.map(Target::againstQuorum).orElse(false);
     }
 
-    /** All that a plan may set, with what every fault takes. */
+    /** Returns all parameters that a plan may set, including those common to all faults. */
     public List<Parameter<?>> parameters() {
         List<Parameter<?>> all = new ArrayList<>(parameters);
         if (!targets.isEmpty()) {
@@ -135,20 +135,22 @@ public final class FaultVariant {
     }
 
     private Parameter<Target> choiceOfTarget() {
-        return Parameter.choice(PlannedFault.TARGET, Target.ONE.word(), "which nodes are hit", targets, Target::word);
+        return Parameter.choice(PlannedFault.TARGET, Target.ONE.word(), "the nodes to target", targets, Target::word);
     }
 
-    /** The controls it uses. */
+    /** Returns the controls that this variant needs. */
     public Set<Control<?>> needs() {
         return Collections.unmodifiableSet(needs.keySet());
     }
 
-    /** Why it cannot be done with these controls and how to fix that, or empty. Asked before the run begins. */
+    /**
+     * Returns why the controls do not support this variant, with a hint, or empty if they do. Called before the run.
+     */
     public Optional<String> refusal(Controls controls) {
         int nodes = controls.nodes().size();
         if (nodes < fewestNodes) {
-            return Optional.of("it needs at least " + fewestNodes + " nodes and the cluster has " + nodes
-                    + "; take --nodes " + Math.max(fewestNodes, 3));
+            return Optional.of("requires at least " + fewestNodes + " nodes, but the cluster has " + nodes
+                    + "; use --nodes " + Math.max(fewestNodes, 3));
         }
         return needs.values().stream()
                 .flatMap(need -> need.apply(controls).stream())
@@ -156,10 +158,9 @@ public final class FaultVariant {
     }
 
     /**
-     * Checks what a plan sets.
+     * Validates the parameters of a planned fault.
      *
-     * @throws IllegalArgumentException for the first parameter that it does not take, or not with this value; in one line that lists the
-     *     right ones
+     * @throws IllegalArgumentException for the first unknown parameter or invalid value, listing the valid ones
      */
     public void check(PlannedFault planned) {
         Map<String, Parameter<?>> known = new LinkedHashMap<>();
@@ -168,7 +169,7 @@ public final class FaultVariant {
         planned.parameters().forEach((key, value) -> {
             Parameter<?> parameter = known.get(key);
             if (parameter == null) {
-                throw new IllegalArgumentException("parameter (" + key + ")" + whose + "is not known; it takes "
+                throw new IllegalArgumentException("parameter (" + key + ")" + whose + "is not known; use one of "
                         + String.join(", ", known.keySet()));
             }
             if (!parameter.accepts(value)) {
@@ -179,10 +180,11 @@ public final class FaultVariant {
     }
 
     /**
-     * Makes the fault when its time has come; asks the cluster who leads, draws whom to hit.
+     * Creates the fault at its scheduled time, resolving its target against the current leader.
      *
-     * @param random seeded with {@link PlannedFault#seed()}; drawn on again when the choice did not suit
-     * @throws io.schism.nemesis.FaultException when there is nobody to hit
+     * @param random seeded with {@link PlannedFault#seed()}; reused for another attempt if the chosen nodes are
+     *     rejected
+     * @throws io.schism.nemesis.FaultException if there is no node to target
      */
     public Fault create(PlannedFault planned, Controls controls, Random random) {
         Optional<Target> whom =
@@ -194,14 +196,14 @@ public final class FaultVariant {
         return factory.create(planned, nodes, controls, random);
     }
 
-    /** Makes one fault. */
+    /** Creates faults of one variant. */
     @FunctionalInterface
     public interface Factory {
-        /** {@code nodes} are those to hit; all nodes when the variant leaves no choice. */
+        /** Creates a fault. {@code nodes} are the targets, or all nodes if the variant has no target. */
         Fault create(PlannedFault planned, List<Node> nodes, Controls controls, Random random);
     }
 
-    /** Collects the description; every part may be left out. Not safe for several threads. */
+    /** Builds a variant. All properties are optional. Not thread-safe. */
     public static final class Builder {
         private final String summary;
         private final Map<Control<?>, Function<Controls, Optional<String>>> needs = new LinkedHashMap<>();
@@ -218,79 +220,82 @@ public final class FaultVariant {
             this.summary = summary;
         }
 
-        /** What proves that it happened: the measurement, in words. */
+        /** Describes the measurement that verifies the fault. */
         public Builder provedBy(String measurement) {
             evidence = measurement;
             return this;
         }
 
-        /** The calmest profile that draws it by itself; {@link Profile#CALM} by default. */
+        /** Sets the lowest intensity that includes the variant by default. Defaults to {@link Profile#CALM}. */
         public Builder from(Profile calmest) {
             profile = calmest;
             return this;
         }
 
-        /** It is done in a moment; there is nothing to hold. */
+        /** Marks the fault as instantaneous, so that it has no hold time. */
         public Builder momentary() {
             momentary = true;
             return this;
         }
 
-        /** Whether the cluster needs another leader then; true without this for variants that hit {@link Target#LEADER}. */
+        /** Sets whether the fault forces an election. Always true for variants that target {@link Target#LEADER}. */
         public Builder deposing(boolean always) {
             deposing = always;
             return this;
         }
 
-        /** It is only done when asked for by name, because … */
+        /** Excludes the variant from {@code all} for the given reason, so that it must be requested by name. */
         public Builder onlyOnDemand(String why) {
             onlyOnDemand = Optional.of(why);
             return this;
         }
 
-        /** It makes no sense in a smaller cluster. */
+        /** Sets the minimum cluster size. */
         public Builder fewestNodes(int nodes) {
             fewestNodes = nodes;
             return this;
         }
 
-        /** It uses this control; {@code refusal} asks the control why it cannot do what the fault wants. */
+        /**
+         * Declares a required control. {@code refusal} returns why the control does not support the fault, or empty.
+         */
         public <P> Builder needs(Control<P> control, Function<P, Optional<String>> refusal) {
             needs.put(
                     control,
                     controls -> controls.find(control)
                             .map(refusal)
-                            .orElseGet(() -> Optional.of("it needs " + control.words()
-                                    + ", which neither this environment nor this system provides; leave it out or take another"
-                                    + " --env")));
+                            .orElseGet(
+                                    () -> Optional.of(
+                                            "requires " + control.words()
+                                                    + ", which neither this environment nor this system provides; remove the fault or use another --env")));
             return this;
         }
 
-        /** A plan may set these. */
+        /** Sets the parameters that a plan may set. */
         public Builder parameters(Parameter<?>... all) {
             parameters = List.of(all);
             return this;
         }
 
-        /** A plan may let it hit these. */
+        /** Sets the targets that a plan may choose. */
         public Builder targets(Target... all) {
             targets = List.of(all);
             return this;
         }
 
-        /** The only variant of this description. */
+        /** Builds a single variant with the given name. */
         public FaultVariant named(String name, Factory factory) {
             return new FaultVariant(this, name, Optional.empty(), factory);
         }
 
-        /** A variant for each of these targets, named after it and drawn by the profiles that hit such a target. */
+        /** Builds one variant per target, named after the target and included by the intensities that allow it. */
         public List<FaultVariant> forEach(List<Target> hit, Factory factory) {
             return hit.stream()
                     .map(target -> new FaultVariant(this, target.word(), Optional.of(target), factory))
                     .toList();
         }
 
-        /** A variant for each target there is. */
+        /** Builds one variant for every {@link Target}. */
         public List<FaultVariant> forEachTarget(Factory factory) {
             return forEach(Arrays.asList(Target.values()), factory);
         }

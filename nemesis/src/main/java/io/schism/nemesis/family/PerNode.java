@@ -13,9 +13,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The same thing done to several nodes at the same time, all or none: a kill, a limit, an impairment on each. Used by one thread.
+ * Applies an action, such as a kill or a limit, to several nodes concurrently, and rolls all back if one fails. Not
+ * thread-safe.
  *
- * @param <T> what undoes it on one node; may be closed again
+ * @param <T> the handle that undoes the action on one node; must be safe to close repeatedly
  */
 public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
     private final Map<Node, T> parts = new ConcurrentSkipListMap<>();
@@ -23,9 +24,9 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
     private PerNode() {}
 
     /**
-     * Does it to each; when it fails on one, the others are undone.
+     * Applies the action to every node.
      *
-     * @throws FaultException when it failed on one
+     * @throws FaultException if it failed on any node, after rolling back the others
      */
     public static <T extends AutoCloseable> PerNode<T> of(List<Node> nodes, Function<Node, T> deed) {
         PerNode<T> done = new PerNode<>();
@@ -36,19 +37,19 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
         return done;
     }
 
-    /** What was done to this node. */
+    /** Returns the handle for a node. */
     public T on(Node node) {
         T part = parts.get(node);
         if (part == null) {
-            throw new IllegalArgumentException("nothing was done to " + node);
+            throw new IllegalArgumentException("the action was not applied to " + node);
         }
         return part;
     }
 
     /**
-     * Undoes it on every node, even if it fails on one.
+     * Undoes the action on every node, even if some fail.
      *
-     * @throws FaultException when one did not
+     * @throws FaultException if undoing failed on any node
      */
     @Override
     public void close() {
@@ -62,16 +63,16 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
             on(node).close();
         } catch (RuntimeException e) {
             throw e;
-        } catch (Exception e) { // AutoCloseable allows any; the ports' own close() throws none
+        } catch (Exception e) { // declared by AutoCloseable; the ports throw no checked exceptions
             throw new FaultException("could not heal " + node + ": " + e, e);
         }
     }
 
     /**
-     * Does it to all at the same time and waits for all, whatever fails. Killing a majority one node after the other would be many small
-     * faults.
+     * Runs the action on all nodes concurrently and waits for all of them, even after a failure. Killing a majority one
+     * node at a time would be a series of smaller faults.
      *
-     * @return the first failure in order of the nodes' names, with the others attached
+     * @return the first failure in node order, with the others suppressed
      */
     private static Optional<FaultException> sideBySide(List<Node> nodes, Consumer<Node> deed) {
         Map<Node, FaultException> failures = new ConcurrentSkipListMap<>();
@@ -93,7 +94,7 @@ public final class PerNode<T extends AutoCloseable> implements AutoCloseable {
         return DaemonThread.start(Thread.currentThread().getName() + " " + node, () -> attempt(node, deed, failures));
     }
 
-    /** Whatever a port throws on one node is kept, so that the others are waited for. */
+    /** Records any exception as the node's failure, so that the caller still waits for the other nodes. */
     private static void attempt(Node node, Consumer<Node> deed, Map<Node, FaultException> failures) {
         try {
             deed.accept(node);

@@ -8,20 +8,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Puts what was read from each node together as one proof. */
+/** Combines per-node measurements into one verification. */
 public final class Readings {
     private Readings() {}
 
     /**
-     * One reading.
+     * A measurement of one node.
      *
-     * @param happened whether it shows the effect on this node
-     * @param words {@code "pid 4711 of n1 is gone"}
-     * @param measure the number or word behind it
+     * @param happened whether it shows the fault's effect
+     * @param words a description, such as {@code "pid 4711 of n1 is gone"}
+     * @param measure the measured number or state
      */
     public record Reading(boolean happened, String words, Object measure) {}
 
-    /** It happened when it happened on every node. */
+    /** Returns a verification that succeeds if every node shows the effect. */
     public static Proof of(List<Node> nodes, Function<Node, Reading> read) {
         Collected collected = new Collected();
         nodes.forEach(node -> collected.add(node, read.apply(node), false));
@@ -29,8 +29,8 @@ public final class Readings {
     }
 
     /**
-     * It happened when it happened on some node and on every node that runs. A node that another fault has stopped meanwhile cannot show the
-     * effect.
+     * Returns a verification that succeeds if at least one node and every running node show the effect. A node that
+     * another fault has stopped cannot show it.
      */
     public static Proof ofRunning(List<Node> nodes, SharedProcesses processes, Function<Node, Reading> read) {
         Collected collected = new Collected();

@@ -7,7 +7,7 @@ import io.schism.nemesis.target.ProcessControl.State;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Waits for a node to serve again, where a fault must not go on before. */
+/** Waits for a node to become healthy, for faults that must not continue until it is. */
 public final class Recovery {
     private static final Duration REPLACED = Duration.ofSeconds(20);
     private static final Duration BETWEEN = Duration.ofMillis(100);
@@ -15,25 +15,25 @@ public final class Recovery {
     private Recovery() {}
 
     /**
-     * Waits until the node says it is healthy; at once when the cluster cannot tell.
+     * Waits until the node reports healthy. Returns immediately if the cluster has no health check.
      *
-     * @return whether it was within the limit
+     * @return whether the node became healthy before the timeout
      */
     public static boolean await(Controls controls, Node node, Duration limit) {
         return await(controls, node, limit, () -> false);
     }
 
-    /** The same, but gives up when another fault stops the node. */
+    /** Waits like {@link #await(Controls, Node, Duration)}, but stops early if another fault stops the node. */
     public static boolean awaitWhileItRuns(Controls controls, Node node, Duration limit) {
         return await(controls, node, limit, () -> controls.processes().stopped(node));
     }
 
     /**
-     * Waits until a node that begins anew as an empty member serves. It can end by itself meanwhile, and is started again then: etcd refuses to
-     * join when the list of members changes while it starts.
+     * Waits until a node that rejoins as an empty member is healthy, restarting it if it exits. etcd refuses to join if
+     * the member list changes during its startup.
      *
-     * @param what what was done to it: {@code "it was replaced"}
-     * @throws FaultException when it does not within twenty seconds
+     * @param what the preceding action, for the error message: {@code "it was replaced"}
+     * @throws FaultException if the node is not healthy within 20 s
      */
     public static void require(Controls controls, Node node, String what) {
         boolean serves = await(controls, node, REPLACED, () -> {
@@ -43,7 +43,7 @@ public final class Recovery {
             return false;
         });
         if (!serves) {
-            throw new FaultException(node + " does not serve " + REPLACED.toSeconds() + " s after " + what
+            throw new FaultException(node + " is still unhealthy " + REPLACED.toSeconds() + " s after " + what
                     + "; see its log in the run directory");
         }
     }

@@ -15,11 +15,11 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The nodes' clocks, shared by overlapping faults. The port below knows one skew a node; here the skews of all faults are added up. When a
- * fault comes or goes, the others keep what they have gained so far. Safe for several threads.
+ * The nodes' clocks, shared by overlapping faults. {@link ClockControl} supports one skew per node, so this class sums
+ * the skews of all faults. When a fault starts or ends, the others keep their accumulated drift. Thread-safe.
  *
- * <p>Changing a clock stops the process for a moment and would wake one that a fault holds paused. So it is done under the node's lock in
- * {@link SharedProcesses}, which puts that right.
+ * <p>Changing a clock briefly stops and resumes the process, which would wake a paused node. Changes therefore run
+ * under the node's lock in {@link SharedProcesses}, which restores the process state.
  */
 public final class SharedClocks {
     private final ClockControl clocks;
@@ -27,14 +27,14 @@ public final class SharedClocks {
     private final LongSupplier nanos;
     private final Map<Node, List<Hold>> holds = new ConcurrentHashMap<>();
 
-    /** {@code nanos} counts true nanoseconds from anywhere. */
+    /** Creates the shared clocks. {@code nanos} is an unskewed nanosecond clock with any origin. */
     public SharedClocks(ClockControl clocks, SharedProcesses processes, LongSupplier nanos) {
         this.clocks = clocks;
         this.processes = processes;
         this.nanos = nanos;
     }
 
-    /** Skews the node's clocks, on top of what others do to them, until the answer is closed. */
+    /** Adds a skew to the node's clocks until the returned hold is closed. */
     public Hold hold(Node node, Skew wall, Skew monotonic) {
         Hold hold = new Hold(node, wall, monotonic);
         processes.undisturbed(node, () -> {
@@ -77,7 +77,7 @@ public final class SharedClocks {
         return new Skew(skew.offset().plusNanos(Math.round(elapsed * skew.drift())), skew.drift());
     }
 
-    /** One fault's share in the skew of one node. */
+    /** One fault's contribution to the skew of one node. */
     public final class Hold implements AutoCloseable {
         private final Node node;
         private final Skew monotonic;
@@ -91,7 +91,7 @@ public final class SharedClocks {
             this.monotonic = monotonic;
         }
 
-        /** Another skew of the wall clock instead of the one so far. */
+        /** Replaces this hold's wall-clock skew. */
         public void change(Skew skew) {
             processes.undisturbed(node, () -> {
                 wall = skew;
@@ -103,29 +103,29 @@ public final class SharedClocks {
             });
         }
 
-        /** How far the wall clock should be ahead now by this share alone. */
+        /** Returns this hold's expected contribution to the wall-clock offset. */
         private Duration wallShare() {
             return wallAt(nanos.getAsLong()).offset();
         }
 
-        /** How far the monotonic clock should be ahead now by this share alone. */
+        /** Returns this hold's expected contribution to the monotonic-clock offset. */
         private Duration monotonicShare() {
             return monotonicAt(nanos.getAsLong()).offset();
         }
 
-        /** How far the node's wall clock, read back, is ahead beyond what the other shares account for. */
+        /** Returns the node's measured wall-clock offset minus the contributions of other holds. */
         public Duration wallSeen() {
             return clocks.offset(node)
                     .minus(others().map(hold -> hold.wallShare()).reduce(Duration.ZERO, Duration::plus));
         }
 
-        /** How far the node's monotonic clock, read back, is ahead beyond what the other shares account for. */
+        /** Returns the node's measured monotonic-clock offset minus the contributions of other holds. */
         public Duration monotonicSeen() {
             return clocks.monotonicOffset(node)
                     .minus(others().map(hold -> hold.monotonicShare()).reduce(Duration.ZERO, Duration::plus));
         }
 
-        /** Takes this share away. Calling it again does nothing, unless it failed: then it tries again. */
+        /** Removes this hold's skew. Idempotent; after a failure, the next call retries. */
         @Override
         public void close() {
             processes.undisturbed(node, () -> {

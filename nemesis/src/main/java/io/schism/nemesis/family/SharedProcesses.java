@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The nodes' processes, shared by overlapping faults. A fault holds a node dead, frozen or paused until it heals; dead wins over frozen,
- * frozen over paused. When one fault lets go, the node goes to the state that the others still want. Otherwise healing a kill would wake a
- * node that another fault holds paused, and of two kills of one node the first healing would end both.
+ * The nodes' processes, shared by overlapping faults. A fault holds a node dead, frozen or paused, in that order of
+ * precedence. When a hold is released, the node moves to the state that the remaining holds require. Otherwise, healing
+ * a kill would wake a node that another fault has paused, and healing one of two overlapping kills would end both.
  *
- * <p>Safe for several threads. Each node has a lock, taken interruptibly, so that a start that hangs blocks nobody for ever.
+ * <p>Thread-safe. Each node has an interruptible lock, so a hung start cannot block other threads forever.
  */
 public final class SharedProcesses {
     private final ProcessControl processes;
@@ -37,59 +37,59 @@ public final class SharedProcesses {
     /** A fault's hold on one node. */
     public interface Hold extends AutoCloseable {
         /**
-         * Lets go, and brings the node to the state that other faults still want. When that failed, calling it again tries again; otherwise
-         * it does nothing.
+         * Releases the hold and moves the node to the state that the remaining holds require. Idempotent; after a
+         * failure, the next call retries.
          *
-         * @throws FaultException when the node does not follow
+         * @throws FaultException if the node does not reach that state
          */
         @Override
         void close();
     }
 
-    /** Holds the node dead, by SIGKILL. */
+    /** Kills the node with SIGKILL and keeps it dead. */
     public Hold kill(Node node) {
         return hold(node, Demand.DEAD, processes::kill);
     }
 
-    /** Holds the node dead, by SIGTERM first. */
+    /** Stops the node with SIGTERM and keeps it dead. */
     public Hold terminate(Node node) {
         return hold(node, Demand.DEAD, processes::terminate);
     }
 
-    /** Holds the node stopped by SIGSTOP. */
+    /** Pauses the node with SIGSTOP and keeps it paused. */
     public Hold pause(Node node) {
         return hold(node, Demand.PAUSED, processes::kill);
     }
 
-    /** Holds the node frozen by the kernel's freezer. */
+    /** Freezes the node with the cgroup freezer and keeps it frozen. */
     public Hold freeze(Node node) {
         return hold(node, Demand.FROZEN, processes::kill);
     }
 
-    /** Kills the node and starts it at once, unless another fault holds it dead; then it stays dead. */
+    /** Kills the node and restarts it immediately, unless another fault holds it dead. */
     public void restart(Node node) {
         whileDead(node, dead -> {});
     }
 
-    /** Kills the node, does the work while it is down, and starts it again unless other faults hold it. */
+    /** Kills the node, runs the action while it is down, and restarts it unless another fault holds it dead. */
     public void whileDead(Node node, Consumer<Node> work) {
         of(node).locked(held -> {
             try {
                 held.die(processes::kill);
                 work.accept(node);
             } finally {
-                // No fault holds the node for this, so none would bring it back.
+                // This kill has no hold, so no later release would restart the node.
                 Uninterrupted.run(() -> held.settle(processes::kill));
             }
         });
     }
 
-    /** Starts a node that may have died by itself, of a full disk for example, unless a fault holds it. */
+    /** Restarts a node that may have crashed, for example on a full disk, unless a fault holds it dead. */
     public void restore(Node node) {
         of(node).locked(held -> held.settle(processes::kill));
     }
 
-    /** Does something that might stop or wake a node, while no other fault is busy with it, and puts its state right afterwards. */
+    /** Runs an action that might pause or resume the node under the node's lock, then restores the required state. */
     public void undisturbed(Node node, Runnable work) {
         of(node).locked(held -> {
             State before = processes.state(node);
@@ -97,7 +97,7 @@ public final class SharedProcesses {
                 work.run();
             } finally {
                 Uninterrupted.run(() -> {
-                    // Only what the work changed is put right: a node that died of something else stays dead.
+                    // Undo only state changes during the action. A node that had already crashed stays dead.
                     if (processes.state(node) != before) {
                         held.settle(processes::kill);
                     }
@@ -107,36 +107,36 @@ public final class SharedProcesses {
     }
 
     /**
-     * Looks at a node while no fault changes its state. A node that is held frozen and was killed runs for a moment before it is frozen
-     * again; it would seem not to be held then.
+     * Reads from a node under its lock, so that no state transition is in progress. For example, a frozen node that is
+     * restarted runs briefly before it is frozen again.
      */
     public <T> T settled(Node node, Supplier<T> look) {
         AtomicReference<T> seen = new AtomicReference<>();
         of(node).locked(held -> seen.set(look.get()));
-        return Objects.requireNonNull(seen.get(), "what was seen");
+        return Objects.requireNonNull(seen.get(), "result");
     }
 
-    /** Whether some fault holds the node dead now. */
+    /** Returns whether any fault holds the node dead. */
     public boolean heldDead(Node node) {
         return of(node).demands(Demand.DEAD);
     }
 
-    /** The state, read from the operating system. */
+    /** Returns the process state, read from the operating system. */
     public State state(Node node) {
         return processes.state(node);
     }
 
-    /** The process identifier, or empty when it is dead. */
+    /** Returns the process ID, or empty if the node is dead. */
     public Optional<Long> pid(Node node) {
         return processes.pid(node);
     }
 
-    /** Whether it is dead, paused or frozen. */
+    /** Returns whether the node is dead, paused or frozen. */
     public boolean stopped(Node node) {
         return state(node) != State.RUNNING || frozen(node);
     }
 
-    /** Whether the kernel's freezer holds it, read back. */
+    /** Returns whether the kernel reports the node as frozen. */
     public boolean frozen(Node node) {
         return freezer.map(control -> control.frozen(node)).orElse(false);
     }
@@ -191,7 +191,7 @@ public final class SharedProcesses {
                 lock.lockInterruptibly();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new FaultException("gave up waiting for another fault that is busy with " + node, e);
+                throw new FaultException("interrupted while waiting for another fault to release " + node, e);
             }
             try {
                 work.accept(this);
@@ -214,7 +214,7 @@ public final class SharedProcesses {
                 return;
             }
             if (demands(Demand.FROZEN) && frozen(node) && processes.state(node) != State.DEAD) {
-                // Nothing else shows on a frozen process; the thaw settles it.
+                // A frozen process cannot change state; other holds are applied when it thaws.
                 return;
             }
             thaw();
@@ -259,8 +259,8 @@ public final class SharedProcesses {
         }
 
         /**
-         * Asks the environment only if a fault froze the node, and then always: a node that was still freezing, or died meanwhile, does not seem frozen,
-         * but would freeze when it starts again.
+         * Thaws the node if a fault froze it, without checking the freezer's state first. A node that is still freezing
+         * or has died is not reported as frozen, but would freeze on restart.
          */
         private void thaw() {
             if (mayBeFrozen) {
@@ -275,7 +275,7 @@ public final class SharedProcesses {
 
         private void expected(State wanted, State found) {
             if (found != wanted) {
-                throw new FaultException("node " + node + " should be " + wanted + " and is " + found
+                throw new FaultException("node " + node + " should be " + wanted + " but is " + found
                         + "; see its log in the run directory");
             }
         }

@@ -1,7 +1,8 @@
 /**
- * What faults are made of. A {@link io.schism.nemesis.family.FaultFamily} has {@link io.schism.nemesis.family.FaultVariant}s, each described
- * once; a fault acts through the {@link io.schism.nemesis.family.Controls} of the run. Overlapping faults share the nodes' processes and
- * clocks, so that healing one leaves the others in force.
+ * Building blocks for faults. A {@link io.schism.nemesis.family.FaultFamily} consists of
+ * {@link io.schism.nemesis.family.FaultVariant}s, and faults act through the run's
+ * {@link io.schism.nemesis.family.Controls}. Overlapping faults share the nodes' processes and clocks, so that healing
+ * one leaves the others active.
  */
 @NullMarked
 package io.schism.nemesis.family;

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Directed links to cut, and how to say it.
+ * A set of directed links to cut.
  *
- * @param words {@code "n1,n2 | n3,n4,n5"}
- * @param targets the nodes hit: the smaller side, or all when there are no sides
- * @param links the directed links on which nothing passes
+ * @param words a description, such as {@code "n1,n2 | n3,n4,n5"}
+ * @param targets the smaller side, or all nodes if the cut has no sides
+ * @param links the links that drop all traffic
  */
 record Cut(String words, List<Node> targets, Set<Link> links) {
     Cut {
@@ -21,7 +21,7 @@ record Cut(String words, List<Node> targets, Set<Link> links) {
         links = Set.copyOf(links);
     }
 
-    /** Nothing passes between the two sides. */
+    /** Returns a cut between two sides, in both directions. */
     static Cut between(List<Node> some, List<Node> others) {
         Set<Link> links = oneWay(some, others);
         links.addAll(oneWay(others, some));

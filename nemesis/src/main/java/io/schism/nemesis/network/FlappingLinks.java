@@ -3,6 +3,7 @@ package io.schism.nemesis.network;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Plurals;
 import io.schism.nemesis.Proof;
 import io.schism.nemesis.Recurring;
 import io.schism.nemesis.family.FaultFamily;
@@ -14,37 +15,38 @@ import io.schism.nemesis.target.LinkImpairment.Drop;
 import io.schism.nemesis.target.NetworkControl;
 import io.schism.nemesis.target.NetworkControl.Imposed;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts links and lets them carry again, over and over, as a loose plug does.
+ * Repeatedly cuts and restores links, like a loose cable.
  *
  * <h2>Phases</h2>
- * Cut, carry, cut, carry …; ends with links that carry.
+ * The links alternate between cut and healthy once per period, and end healthy.
  *
  * <h2>Failure modes</h2>
- * Without traffic during the cuts there is no proof. A link that cannot be healed ends the flapping and is reported.
+ * The fault cannot be verified if there is no traffic during the cuts. A failure to restore a link ends the flapping
+ * and is reported.
  */
 record FlappingLinks(Cut cut, Duration period, NetworkControl network) implements Fault {
-    private static final Parameter<Duration> PERIOD = Parameter.duration("period", "700ms", "how long each state lasts")
+    private static final Parameter<Duration> PERIOD = Parameter.duration(
+                    "period", "700ms", "the time between cutting and restoring the links")
             .in("1ms or more", period -> period.toMillis() >= 1);
 
     static FaultFamily family() {
         return new FaultFamily(
                 "flap",
-                "Cuts links and restores them, again and again.",
+                "Repeatedly cuts and restores links.",
                 Stream.of(Shape.ONE, Shape.CLIENT_NODE, Shape.LEADER, Shape.HALVES, Shape.ONE_LINK)
                         .map(FlappingLinks::variant)
                         .toList());
     }
 
     private static FaultVariant variant(Shape shape) {
-        return FaultVariant.of(shape.sentence("again and again, "))
-                .provedBy("traffic that the cuts held back")
+        return FaultVariant.of(shape.sentence("repeatedly "))
+                .provedBy("the amount of traffic blocked")
                 .from(shape.profile())
                 .fewestNodes(shape.fewestNodes())
                 .needs(Control.LINKS, links -> links.refusal(new Drop()))
@@ -72,7 +74,7 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
         Flaps flaps = new Flaps();
         flaps.flip();
         Recurring recurring = Recurring.start(name(), period, round -> {
-            // The first round comes at once, but the cut made by inject must last a period.
+            // Round 0 runs immediately, but the initial cut must last a full period.
             if (round > 0) {
                 flaps.flip();
             }
@@ -115,14 +117,9 @@ record FlappingLinks(Cut cut, Duration period, NetworkControl network) implement
             long all = held.get() + (now == null ? 0 : now.affected());
             return new Proof(
                     all > 0 && recurring.failure().isEmpty(),
-                    String.format(
-                            Locale.ROOT,
-                            "%,d %s held on %d links in %d cuts%s",
-                            all,
-                            unit,
-                            cut.links().size(),
-                            cuts,
-                            recurring.failureInWords()),
+                    Plurals.countOf(all, unit) + " blocked on "
+                            + Plurals.count(cut.links().size(), "link") + " in " + Plurals.count(cuts, "cut")
+                            + recurring.failureInWords(),
                     Map.of("affected", all, "cuts", cuts));
         }
     }

@@ -1,6 +1,7 @@
 package io.schism.nemesis.network;
 
 import io.schism.nemesis.Healing;
+import io.schism.nemesis.Plurals;
 import io.schism.nemesis.Proof;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.NetworkControl;
@@ -8,29 +9,28 @@ import io.schism.nemesis.target.NetworkControl.Imposed;
 import io.schism.nemesis.target.ProbeAnswers;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The healing of every fault that impairs links. Its proof is the traffic that was hit and, where nodes can send probes, how many are
- * answered. Silence is proved only when none is.
+ * The active fault for all link impairments. Verifies the fault by the amount of affected traffic and, if supported, by
+ * probes. A partition is verified only if no probe succeeds.
  */
 record ImpairedLinks(Imposed imposed, String verb, Collection<Link> links, NetworkControl network, Probing probing)
         implements Healing {
-    /** What probes that nodes send to each other say about it. */
+    /** The role of probes in the verification. */
     enum Probing {
-        /** None is sent: it might be the only traffic that is hit. */
+        /** Sends no probes, because they might be the only affected traffic. */
         NONE,
-        /** They are sent, and the proof says how many were answered. */
+        /** Sends probes and reports how many succeeded. */
         ANSWERED_OR_NOT,
-        /** One that is answered disproves the fault. */
+        /** Sends probes, and fails the verification if any succeeds. */
         SILENCE
     }
 
     @Override
     public Proof prove() {
-        // The probe comes first, so that it is counted: a cut on which there was no other traffic is a cut.
+        // Probe first, so that the probes count as affected traffic and verify a cut on an otherwise idle link.
         Optional<ProbeAnswers> probe = probing == Probing.NONE ? Optional.empty() : network.probe(links);
         long affected = imposed.affected();
         Map<String, Object> measures = new LinkedHashMap<>();
@@ -46,12 +46,12 @@ record ImpairedLinks(Imposed imposed, String verb, Collection<Link> links, Netwo
                 probing == Probing.SILENCE && probe.map(ProbeAnswers::answered).orElse(0L) > 0;
         return new Proof(
                 affected > 0 && !refuted,
-                String.format(Locale.ROOT, "%,d %s %s on %d links", affected, imposed.unit(), verb, links.size())
+                Plurals.countOf(affected, imposed.unit()) + " " + verb + " on " + Plurals.count(links.size(), "link")
                         + probe.map(reach -> "; " + reach.sentence()).orElse(""),
                 measures);
     }
 
-    /** What probes find on these links before the fault. */
+    /** Probes the links before the fault is injected, as a baseline. */
     static Map<String, Object> before(NetworkControl network, Collection<Link> links) {
         return network.probe(links)
                 .<Map<String, Object>>map(reach -> Map.of("probes", reach.measures()))

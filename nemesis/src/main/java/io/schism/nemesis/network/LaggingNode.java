@@ -16,17 +16,19 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets one node after the other hear a little later than the rest what the others say. On one machine a node is behind for less than a millisecond, and no
- * client asks it just then; so a node that answers from its own copy, however old, would not be noticed. This is no fault: between two data centres it is
- * always so. It goes on until it is closed.
+ * Delays the inbound peer traffic of one node at a time, until closed. On a single machine, replication lag is under a
+ * millisecond, so stale local reads would go undetected. The lag is not treated as a fault, because it is normal
+ * between data centers.
  */
 public final class LaggingNode implements AutoCloseable {
-    /** How much later, in milliseconds. The longer ones are for busy machines, where a request needs some time to reach the next node. */
+    /**
+     * The delays in milliseconds. The longer ones are for busy machines, where a client is slow to reach the next node.
+     */
     private static final int[] LAGS = {30, 250, 100};
 
     private static final Duration TURN = Duration.ofMillis(250);
 
-    /** Clients wait while the leader lags, so most of the time nobody does. */
+    /** The gap between turns. Clients stall while the leader lags, so most of the time no node lags. */
     private static final Duration BETWEEN_TURNS = Duration.ofSeconds(1);
 
     private final NetworkControl network;
@@ -40,10 +42,10 @@ public final class LaggingNode implements AutoCloseable {
     }
 
     /**
-     * Begins.
+     * Starts delaying nodes in turn.
      *
      * @param nodes the members, at least two
-     * @param seed where their order comes from
+     * @param seed the seed for their order
      */
     public static LaggingNode start(NetworkControl network, List<Node> nodes, long seed) {
         List<Node> order = new ArrayList<>(nodes);
@@ -56,7 +58,7 @@ public final class LaggingNode implements AutoCloseable {
     private void run() {
         for (int turn = 0; over.getCount() > 0; turn++) {
             Node node = nodes.get(turn % nodes.size());
-            // Every node gets every lag, one after the other.
+            // Rotate so that every node gets every delay.
             Duration lag = Duration.ofMillis(LAGS[(turn + turn / nodes.size()) % LAGS.length]);
             List<Link> links = nodes.stream()
                     .filter(other -> !other.equals(node))
@@ -65,7 +67,7 @@ public final class LaggingNode implements AutoCloseable {
             try (Imposed late = network.impose(new Delay(lag, Duration.ZERO, 0), links)) {
                 await(TURN);
             } catch (FaultException busy) {
-                // The next node may do.
+                // Skip this turn; the next node may work.
             }
             await(BETWEEN_TURNS);
         }
@@ -79,7 +81,7 @@ public final class LaggingNode implements AutoCloseable {
         }
     }
 
-    /** Returns when no node lags any more. */
+    /** Stops and waits until the current delay is removed. */
     @Override
     public void close() {
         over.countDown();

@@ -7,7 +7,7 @@ import java.util.List;
 public final class NetworkFaults {
     private NetworkFaults() {}
 
-    /** In the order in which they are shown. */
+    /** Returns the families in display order. */
     public static List<FaultFamily> families() {
         return List.of(Partition.family(), FlappingLinks.family(), PacketFault.family(), ResetConnections.family());
     }

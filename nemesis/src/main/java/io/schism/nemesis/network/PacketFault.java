@@ -22,34 +22,34 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Makes the links of some nodes bad without cutting them: delay, loss, duplicates, disorder, damage, a slow line.
+ * Degrades the links of the target nodes with delay, loss, duplication, reordering, corruption or a rate limit.
  *
  * <h2>Phases</h2>
- * The links turn bad together; held; they are as before.
+ * All links are impaired together and restored after the hold time.
  *
  * <h2>Failure modes</h2>
- * Without traffic on the links nothing is hit, so there is no proof.
+ * The fault cannot be verified if the links carry no traffic.
  */
 record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set<Link> links, NetworkControl network)
         implements Fault {
     private static final Parameter<Duration> DELAY =
-            Parameter.duration("delay", "50ms", "how much later everything arrives, each way");
+            Parameter.duration("delay", "50ms", "the delay added in each direction");
     private static final Parameter<Duration> JITTER =
-            Parameter.duration("jitter", "10ms", "by how much the delay varies, up or down");
+            Parameter.duration("jitter", "10ms", "the maximum variation of the delay");
     private static final Parameter<Double> CORRELATION = Parameter.number(
-                    "correlation", "0.25", "how much one delay depends on the one before")
+                    "correlation", "0.25", "the correlation between consecutive delays")
             .in("0 to 1", share -> share >= 0 && share <= 1);
     private static final Parameter<Duration> OVERTAKEN =
-            Parameter.duration("delay", "10ms", "how much later the others arrive");
+            Parameter.duration("delay", "10ms", "the delay of the packets that are overtaken");
     private static final Parameter<Double> SOME = probability("0.2");
     private static final Parameter<Double> FEW = probability("0.05");
     private static final Parameter<Integer> RATE =
-            Parameter.count("bytesPerSecond", "125000", "how many bytes pass on each link");
+            Parameter.count("bytesPerSecond", "125000", "the bandwidth limit per link");
 
     static FaultFamily family() {
         return new FaultFamily(
                 "packet",
-                "Disturbs the links of its target without cutting them.",
+                "Degrades the target's links without cutting them.",
                 List.of(
                         variant(
                                 "Delays packets.",
@@ -61,19 +61,19 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
                                 JITTER,
                                 CORRELATION),
                         variant(
-                                "Loses packets.",
+                                "Drops packets.",
                                 Profile.NIGHTLY,
                                 "lost",
                                 planned -> new LinkImpairment.Loss(planned.get(SOME)),
                                 SOME),
                         variant(
-                                "Delivers packets twice.",
+                                "Duplicates packets.",
                                 Profile.NIGHTLY,
-                                "doubled",
+                                "duplicated",
                                 planned -> new LinkImpairment.Duplicate(planned.get(SOME)),
                                 SOME),
                         variant(
-                                "Lets packets overtake others.",
+                                "Reorders packets.",
                                 Profile.NIGHTLY,
                                 "reordered",
                                 planned -> new LinkImpairment.Reorder(planned.get(SOME), planned.get(OVERTAKEN)),
@@ -86,7 +86,7 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
                                 planned -> new LinkImpairment.Corrupt(planned.get(FEW)),
                                 FEW),
                         variant(
-                                "Makes the line slow.",
+                                "Limits the bandwidth.",
                                 Profile.CALM,
                                 "throttled",
                                 planned -> new LinkImpairment.Rate(planned.get(RATE)),
@@ -104,7 +104,7 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
         all.add(Scope.LINKS);
         return FaultVariant.of(summary)
                 .provedBy(
-                        "the count of bytes or packets hit; where nodes can send probes, how many are answered and how fast")
+                        "the number of bytes or packets affected, and the success and latency of probes where supported")
                 .from(profile)
                 .fewestNodes(2)
                 .needs(Control.PACKETS, packets -> packets.refusal(usual))
@@ -121,8 +121,8 @@ record PacketFault(LinkImpairment impairment, String verb, List<Node> nodes, Set
     }
 
     private static Parameter<Double> probability(String usual) {
-        return Parameter.number("probability", usual, "the share of packets that is hit")
-                .in("more than 0, 1 at most", share -> share > 0 && share <= 1);
+        return Parameter.number("probability", usual, "the fraction of packets affected")
+                .in("more than 0 and at most 1", share -> share > 0 && share <= 1);
     }
 
     @Override

@@ -20,13 +20,15 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Cuts directed links: nothing passes, established connections included, and nothing is reset.
+ * Cuts directed links. All traffic is blocked, including that of established connections, which are not reset.
  *
  * <h2>Phases</h2>
- * All links are cut together; held; they carry again. TCP backs off meanwhile, so recovery comes some time after the healing.
+ * All links are cut together and restored after the hold time. TCP backs off during the cut, so recovery lags behind
+ * healing.
  *
  * <h2>Failure modes</h2>
- * Without traffic on the links there is no proof. Where nodes can send probes, one that is answered disproves the cut.
+ * The fault cannot be verified if the links carry no traffic. Where probes are supported, a successful probe fails the
+ * verification.
  */
 record Partition(Cut cut, NetworkControl network) implements Fault {
     static FaultFamily family() {
@@ -38,7 +40,7 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
 
     private static FaultVariant variant(Shape shape) {
         return FaultVariant.of(shape.sentence(""))
-                .provedBy("traffic that the cut held back; where nodes can send probes, none is answered")
+                .provedBy("the amount of traffic blocked; where probes are supported, all must fail")
                 .from(shape.profile())
                 .fewestNodes(shape.fewestNodes())
                 .deposing(shape.deposing())
@@ -50,7 +52,7 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
                                 shape.cut(ordered(shape, planned, controls, random)), controls.network()));
     }
 
-    /** The nodes in the order the shape asks for; those that the plan names come first. */
+    /** Returns the nodes in the order that the shape requires, with those named by the plan first. */
     static List<Node> ordered(Shape shape, PlannedFault planned, Controls controls, Random random) {
         List<Node> named = controls.named(planned);
         List<Node> nodes = drawn(shape, controls, random);
@@ -93,6 +95,10 @@ record Partition(Cut cut, NetworkControl network) implements Fault {
     @Override
     public Healing inject() {
         return new ImpairedLinks(
-                network.impose(new Drop(), cut.links()), "held", cut.links(), network, ImpairedLinks.Probing.SILENCE);
+                network.impose(new Drop(), cut.links()),
+                "blocked",
+                cut.links(),
+                network,
+                ImpairedLinks.Probing.SILENCE);
     }
 }

@@ -14,21 +14,21 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Resets the established connections of some nodes, as a firewall that lost its table does.
+ * Resets the established connections of the target nodes, like a firewall that lost its connection table.
  *
  * <h2>Phases</h2>
- * Connections are reset and new ones refused until the first reset is counted; then all is as before.
+ * Connections are reset, and new ones are refused until the first reset is counted.
  *
  * <h2>Failure modes</h2>
- * Without traffic on the connections nothing is reset, so there is no proof.
+ * The fault cannot be verified if the connections carry no traffic, because none is reset.
  */
 record ResetConnections(List<Node> nodes, Set<Link> links, NetworkControl network) implements Fault {
     static FaultFamily family() {
         return new FaultFamily(
                 "reset",
-                "Resets the connections of its target, as a firewall that lost its table does.",
+                "Resets the target's connections, like a firewall that lost its connection table.",
                 FaultVariant.of("Resets the connections of %s.")
-                        .provedBy("connections reset")
+                        .provedBy("the number of connections reset")
                         .momentary()
                         .fewestNodes(2)
                         .needs(Control.LINKS, links -> links.refusal(new Reset()))

@@ -8,28 +8,28 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Which links of its nodes a fault impairs. */
+/** Selects which links of the target nodes a fault impairs. */
 enum Scope {
-    /** To and from the other members. */
+    /** Links to and from the other members. */
     PEERS,
-    /** From the other members only: the node receives late and sends in time. */
+    /** Inbound links from the other members. */
     PEERS_IN,
-    /** To the other members only: the node sends late and receives in time. */
+    /** Outbound links to the other members. */
     PEERS_OUT,
-    /** To and from the clients. */
+    /** Links to and from the clients. */
     CLIENTS,
-    /** Both. */
+    /** All peer and client links. */
     ALL;
 
-    /** Lets a plan choose. */
+    /** The plan parameter that selects the scope. */
     static final Parameter<Scope> LINKS = Parameter.choice(
             "links",
             "peers",
-            "which links are hit: those to and from the other members, one direction of them, those of clients, or all",
+            "the links to impair: peer links in both directions or one, client links, or all",
             List.of(values()),
             Scope::word);
 
-    /** The links of these nodes. */
+    /** Returns the links of the target nodes that are in this scope. */
     Set<Link> links(List<Node> hit, List<Node> all) {
         Set<Link> links = new LinkedHashSet<>();
         for (Node node : hit) {

@@ -9,53 +9,50 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The shapes of a partition. Each is a pure function from the nodes, in an order that {@link #order()} says how to draw, to the directed
- * links that are cut; the node the shape is about stands first.
+ * The partition topologies. Each is a pure function from a list of nodes, arranged according to {@link #order()}, to
+ * the directed links to cut. The node that the shape singles out comes first.
  */
 enum Shape {
-    HALVES("the first half of the nodes, by name, is cut off from the rest", Profile.NIGHTLY, Order.BY_NAME, 2) {
+    HALVES("partitions the first half of the nodes, by name, from the rest", Profile.NIGHTLY, Order.BY_NAME, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, nodes.size() / 2);
         }
     },
-    RANDOM_HALVES("a random half is cut off from the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
+    RANDOM_HALVES("partitions a random half from the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, nodes.size() / 2);
         }
     },
-    ONE("one node is cut off from the rest", Profile.CALM, Order.DRAWN, 2) {
+    ONE("isolates one node", Profile.CALM, Order.DRAWN, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, 1);
         }
     },
-    LEADER("the leader is cut off from the rest", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+    LEADER("isolates the leader", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, 1);
         }
     },
     LEADER_IN_MINORITY(
-            "the leader and others, together a minority, are cut off from the rest",
-            Profile.NIGHTLY,
-            Order.LEADER_FIRST,
-            2) {
+            "partitions a minority that includes the leader from the rest", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, Math.max(1, nodes.size() - majority(nodes)));
         }
     },
     MINORITY_THIRD(
-            "fewer than a third of the nodes, at least one, are cut off from the rest", Profile.CALM, Order.DRAWN, 2) {
+            "partitions fewer than a third of the nodes (at least one) from the rest", Profile.CALM, Order.DRAWN, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return split(nodes, Math.max(1, (nodes.size() - 1) / 3));
         }
     },
     BRIDGE(
-            "two halves are cut off from each other, but one follower reaches both",
+            "partitions the cluster into two halves, with one follower connected to both",
             Profile.NIGHTLY,
             Order.FOLLOWER_FIRST,
             3) {
@@ -66,13 +63,12 @@ enum Shape {
             return new Cut(halves.words() + ", " + nodes.get(0) + " sees both", halves.targets(), halves.links());
         }
     },
-    MAJORITIES_RING(
-            "every node reaches a majority, but no two nodes reach the same one", Profile.NIGHTLY, Order.DRAWN, 3) {
+    MAJORITIES_RING("cuts links so that every node sees a different majority", Profile.NIGHTLY, Order.DRAWN, 3) {
         @Override
         Cut cut(List<Node> nodes) {
             int size = nodes.size();
-            // Each hears as many on either side as make a majority with itself. Of three nodes that would be all, so
-            // there each hears only the one behind it: over TCP nobody has a quorum then.
+            // Each node receives from just enough neighbors on both sides to form a majority. With three nodes that
+            // would cut nothing, so each receives only from its predecessor; over TCP, no node then has a quorum.
             int behind = majority(nodes) / 2;
             int ahead = size == 3 ? 0 : behind;
             Set<Link> links = new LinkedHashSet<>();
@@ -88,7 +84,7 @@ enum Shape {
                     links);
         }
     },
-    STAR("the nodes reach one follower and no other node", Profile.STORM, Order.FOLLOWER_FIRST, 3) {
+    STAR("cuts all peer links except those of one follower", Profile.STORM, Order.FOLLOWER_FIRST, 3) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> tips = nodes.subList(1, nodes.size());
@@ -97,61 +93,62 @@ enum Shape {
             return new Cut("star around " + nodes.get(0), tips, links);
         }
     },
-    ONE_LINK("the leader and one follower do not reach each other", Profile.CALM, Order.LEADER_FIRST, 2) {
+    ONE_LINK("cuts the link between the leader and one follower", Profile.CALM, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             return Cut.between(nodes.subList(1, 2), nodes.subList(0, 1));
         }
     },
-    ONE_WAY_OUT("a random half loses its outgoing traffic to the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
+    ONE_WAY_OUT("drops outbound traffic from a random half to the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> half = nodes.subList(0, nodes.size() / 2);
             return Cut.oneWay(half, Cut.without(nodes, half), half);
         }
     },
-    ONE_WAY_IN("a random half loses its incoming traffic from the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
+    ONE_WAY_IN("drops inbound traffic to a random half from the rest", Profile.NIGHTLY, Order.DRAWN, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> half = nodes.subList(0, nodes.size() / 2);
             return Cut.oneWay(Cut.without(nodes, half), half, half);
         }
     },
-    LEADER_DROP_INBOUND(
-            "the leader loses incoming traffic from the other nodes", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+    LEADER_DROP_INBOUND("drops the leader's inbound peer traffic", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> leader = nodes.subList(0, 1);
             return Cut.oneWay(nodes.subList(1, nodes.size()), leader, leader);
         }
     },
-    LEADER_DROP_OUTBOUND(
-            "the leader loses outgoing traffic to the other nodes", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
+    LEADER_DROP_OUTBOUND("drops the leader's outbound peer traffic", Profile.NIGHTLY, Order.LEADER_FIRST, 2) {
         @Override
         Cut cut(List<Node> nodes) {
             List<Node> leader = nodes.subList(0, 1);
             return Cut.oneWay(leader, nodes.subList(1, nodes.size()), leader);
         }
     },
-    CLIENT_NODE("clients do not reach one node", Profile.CALM, Order.DRAWN, 1) {
+    CLIENT_NODE("partitions one node from the clients", Profile.CALM, Order.DRAWN, 1) {
         @Override
         Cut cut(List<Node> nodes) {
             return Cut.between(nodes.subList(0, 1), List.of(Node.CLIENTS));
         }
     },
-    LEADER_CLIENTS("clients do not reach the leader", Profile.NIGHTLY, Order.LEADER_FIRST, 1) {
+    LEADER_CLIENTS("partitions the leader from the clients", Profile.NIGHTLY, Order.LEADER_FIRST, 1) {
         @Override
         Cut cut(List<Node> nodes) {
             return Cut.between(nodes.subList(0, 1), List.of(Node.CLIENTS));
         }
     };
 
-    /** The order in which a shape wants the nodes. */
+    /** The node order that a shape requires. */
     enum Order {
         BY_NAME,
         DRAWN,
         LEADER_FIRST,
-        /** Raft followers do not talk to each other: a cut between them alone would change nothing and could not be proved. */
+        /**
+         * Puts a follower first. Raft followers do not talk to each other, so cutting only their links would have no
+         * verifiable effect.
+         */
         FOLLOWER_FIRST
     }
 
@@ -167,14 +164,17 @@ enum Shape {
         this.fewestNodes = fewestNodes;
     }
 
-    /** The links this shape cuts; {@code nodes} has at least {@link #fewestNodes()}, in the {@link #order()} asked for. */
+    /**
+     * Returns the links to cut. {@code nodes} has at least {@link #fewestNodes()} elements, arranged by
+     * {@link #order()}.
+     */
     abstract Cut cut(List<Node> nodes);
 
     String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Who cannot reach whom; {@code beginning} stands before it. */
+    /** Returns the one-sentence description, starting with the given prefix. */
     String sentence(String beginning) {
         String all = beginning + summary;
         return Character.toUpperCase(all.charAt(0)) + all.substring(1) + ".";
@@ -192,7 +192,7 @@ enum Shape {
         return fewestNodes;
     }
 
-    /** Whether the leader is left without a quorum. */
+    /** Returns whether the leader loses its quorum. */
     boolean deposing() {
         return this == LEADER
                 || this == LEADER_IN_MINORITY

@@ -1,6 +1,6 @@
 /**
- * Faults of the network: {@link io.schism.nemesis.network.NetworkFaults} lists the families. What a partition cuts is a pure function of
- * the order of the nodes, {@link io.schism.nemesis.network.Shape}.
+ * Network faults, listed by {@link io.schism.nemesis.network.NetworkFaults}. {@link io.schism.nemesis.network.Shape}
+ * computes the links of a partition from the order of the nodes.
  */
 @NullMarked
 package io.schism.nemesis.network;

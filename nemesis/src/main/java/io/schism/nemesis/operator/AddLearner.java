@@ -12,18 +12,19 @@ import io.schism.nemesis.target.Node;
 import java.util.List;
 
 /**
- * Adds one more member as operators are told to: without a vote at first, so that it takes nothing from the quorum while it copies the data.
+ * Adds a member in the recommended way: as a non-voting learner, which does not affect the quorum while it catches up.
  *
  * <h2>Phases</h2>
- * A node joins as a learner and answers; it is restarted and gets its vote once it has caught up; held; it is taken out again.
+ * A node joins as a learner and becomes responsive. It is restarted, promoted once it has caught up, and removed after
+ * the hold time.
  *
  * <h2>Failure modes</h2>
- * Without a quorum, or beside another learner, the cluster agrees to no change: the node is taken out and the injection fails.
+ * The cluster rejects the change if it has no quorum or already has a learner. The node is then removed and the
+ * injection fails.
  */
 record AddLearner(MembershipControl membership) implements Fault {
     static FaultVariant variant() {
-        return FaultVariant.of(
-                        "Adds a member without a vote (a learner), restarts it, gives it its vote, and removes it later.")
+        return FaultVariant.of("Adds a learner (a non-voting member), restarts it, promotes it and later removes it.")
                 .provedBy(OperatorFaults.MEMBERS)
                 .from(Profile.NIGHTLY)
                 .needs(Control.MEMBERSHIP, MembershipControl::learnerRefusal)
@@ -34,7 +35,7 @@ record AddLearner(MembershipControl membership) implements Fault {
 
     @Override
     public String name() {
-        return "grow by a learner";
+        return "add a learner";
     }
 
     @Override

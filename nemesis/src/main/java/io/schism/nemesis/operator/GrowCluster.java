@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Adds one more member while the cluster is in service.
+ * Adds a member to the running cluster.
  *
  * <h2>Phases</h2>
- * A node is set up, started and made a member; held; it is taken out again.
+ * A node is created, started and added, and removed after the hold time.
  *
  * <h2>Failure modes</h2>
- * Without a quorum the cluster agrees to no change: the injection fails, or the healing does and is tried again.
+ * Without a quorum the cluster rejects membership changes, so the injection fails or healing is retried.
  */
 record GrowCluster(MembershipControl membership) implements Fault {
     static FaultVariant variant() {
-        return FaultVariant.of("Adds one more member, and removes it later.")
+        return FaultVariant.of("Adds a member and later removes it.")
                 .provedBy(OperatorFaults.MEMBERS)
                 .needs(Control.MEMBERSHIP, MembershipControl::growRefusal)
                 .named("grow", (planned, nodes, controls, random) -> new GrowCluster(controls.get(Control.MEMBERSHIP)));
@@ -44,7 +44,7 @@ record GrowCluster(MembershipControl membership) implements Fault {
         return inject(membership, membership::grow);
     }
 
-    /** Lets one more node join; healed, it is taken out again. */
+    /** Adds a node with {@code join} and returns a handle that removes it again. */
     static Healing inject(MembershipControl membership, Supplier<Node> join) {
         List<Node> before;
         Node grown;

@@ -18,34 +18,35 @@ import io.schism.nemesis.target.ProcessControl.State;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
- * Compacts, defragments, or takes a snapshot of nodes in service.
+ * Compacts, defragments or snapshots running nodes.
  *
  * <h2>Phases</h2>
- * Asked of one node after the other; each says what it did. Nothing to heal.
+ * The action runs on one node at a time, and each result is recorded. There is nothing to heal.
  *
  * <h2>Failure modes</h2>
- * Those stopped by other faults are passed over. A node that does not answer: the injection fails.
+ * Nodes stopped by other faults are ignored. The fault is skipped if a node does not respond.
  */
 record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedProcesses processes) implements Fault {
     static FaultFamily family() {
         return new FaultFamily(
                 "maintenance",
-                "Does maintenance on running nodes.",
+                "Runs maintenance operations on running nodes.",
                 List.of(
                         variant(
                                 Action.COMPACT,
                                 "Deletes old revisions (compaction).",
-                                "a read before the compacted revision is refused"),
+                                "a read before the compacted revision is rejected"),
                         variant(
                                 Action.DEFRAGMENT,
-                                "Rewrites the data file; the node does not answer during this time.",
+                                "Defragments the database file; the node does not respond until it is done.",
                                 "the size of the file before and after"),
                         variant(
                                 Action.SNAPSHOT,
                                 "Takes a snapshot.",
-                                "the snapshot's size and revision, or its log index and the one before")));
+                                "the snapshot's size and revision, or its log index and that of the previous snapshot")));
     }
 
     private static FaultVariant variant(Action action, String summary, String evidence) {
@@ -81,8 +82,11 @@ record Maintenance(Action action, List<Node> nodes, AdminControl admin, SharedPr
             throw new NotNowException(e);
         }
         if (answers.isEmpty()) {
-            throw new NotNowException(Node.names(nodes) + " did not run just then");
+            throw new NotNowException("no target was running (" + Node.names(nodes) + ")");
         }
-        return Healing.of(() -> new Proof(true, "answers: " + answers, answers), () -> {});
+        String message = answers.entrySet().stream()
+                .map(result -> result.getKey() + ": " + result.getValue())
+                .collect(Collectors.joining("; "));
+        return Healing.of(() -> new Proof(true, message, answers), () -> {});
     }
 }

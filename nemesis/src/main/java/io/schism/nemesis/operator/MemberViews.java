@@ -9,17 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Proves a change of members by what the members themselves see. */
+/** Verifies a membership change from the member lists that the nodes report. */
 final class MemberViews {
     private MemberViews() {}
 
     /**
-     * Proves that the members are others than before. One node that sees the change is enough: a majority agreed to it, and only the
-     * healing takes it back. So it can be measured while other faults leave no majority. A node that does not see itself as a member does
-     * not count: it is empty and has not joined.
+     * Verifies that the membership has changed. One node that reports the change is enough, because a majority
+     * committed it and only healing reverts it. This works even while other faults break the quorum. A node that does
+     * not list itself is ignored, because it is empty and has not joined.
      *
-     * @param seen the members as each node that answers sees them
-     * @throws FaultException when no member answers
+     * @param seen the member list of each responding node
+     * @throws FaultException if no member responded
      */
     static Proof proof(List<Node> before, Map<Node, List<Node>> seen, Predicate<List<Node>> changed) {
         Map<Node, List<Node>> views = new LinkedHashMap<>(seen);
@@ -33,7 +33,7 @@ final class MemberViews {
         List<Node> now = told.values().iterator().next();
         return new Proof(
                 !showing.isEmpty(),
-                "members were " + before + " and are " + now + " as known to " + told.keySet(),
+                "members were " + before + " and are now " + now + " according to " + told.keySet(),
                 Map.of("before", names(before), "now", names(now), "knownBy", names(told.keySet())));
     }
 

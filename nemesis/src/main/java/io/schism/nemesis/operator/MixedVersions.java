@@ -15,14 +15,16 @@ import io.schism.nemesis.target.UpgradeControl;
 import java.util.List;
 
 /**
- * Lets a minority run the other version beside the one of all others, and gives the change up again. Where all run the newer version, that is a
- * downgrade that is cancelled half-way.
+ * Runs a minority on the other version and then reverts it. If the cluster runs the newer version, this is a downgrade
+ * that is cancelled halfway.
  *
  * <h2>Phases</h2>
- * The cluster gets ready; each node hit is restarted on the other version; held; the change is cancelled and each is restarted on its own.
+ * The cluster is prepared, and each target restarts on the other version. After the hold time, the change is cancelled
+ * and each target restarts on its original version.
  *
  * <h2>Failure modes</h2>
- * A cluster that does not get ready stays as it was. When a node does not start on the other version, all go back and the injection fails.
+ * If the preparation fails, the cluster is unchanged. If a node does not start on the other version, all targets are
+ * reverted and the injection fails.
  */
 record MixedVersions(List<Node> nodes, String what, Controls controls, UpgradeControl upgrades) implements Fault {
     static FaultVariant variant() {
@@ -55,7 +57,7 @@ record MixedVersions(List<Node> nodes, String what, Controls controls, UpgradeCo
         try {
             PerNode.of(nodes, node -> {
                 versions.change(node);
-                return () -> {}; // all go back together, once the cluster has agreed to it
+                return () -> {}; // all nodes are reverted together, after the change is cancelled
             });
         } catch (FaultException e) {
             FaultException.undo(e, healing::close);
@@ -64,7 +66,7 @@ record MixedVersions(List<Node> nodes, String what, Controls controls, UpgradeCo
         return healing;
     }
 
-    /** May be tried again, and goes on from where it failed. */
+    /** Cancels the version change. After a failure, the next call resumes at the failed step. */
     private final class GiveUp implements Runnable {
         private final Versions versions;
         private boolean cancelled;

@@ -3,19 +3,19 @@ package io.schism.nemesis.operator;
 import io.schism.nemesis.family.FaultFamily;
 import java.util.List;
 
-/** The families of faults that operators bring about. */
+/** The families of faults that simulate operator actions. */
 public final class OperatorFaults {
-    static final String MEMBERS = "the members before, and after as the members themselves see them";
-    static final String VERSIONS = "the version that each node says it is";
+    static final String MEMBERS = "the member list before and after, as the members report it";
+    static final String VERSIONS = "the version that each node reports";
 
     private OperatorFaults() {}
 
-    /** In the order in which they are shown. */
+    /** Returns the families in display order. */
     public static List<FaultFamily> families() {
         return List.of(
                 new FaultFamily(
                         "membership",
-                        "Changes the members of a running cluster.",
+                        "Changes the membership of a running cluster.",
                         List.of(
                                 GrowCluster.variant(),
                                 ShrinkCluster.variant(),
@@ -25,7 +25,7 @@ public final class OperatorFaults {
                 Maintenance.family(),
                 new FaultFamily(
                         "upgrade",
-                        "Changes the version of nodes in service.",
+                        "Upgrades or downgrades running nodes.",
                         List.of(RollingUpgrade.variant(), MixedVersions.variant())),
                 RestoreSnapshot.family());
     }

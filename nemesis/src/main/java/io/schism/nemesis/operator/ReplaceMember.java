@@ -17,17 +17,19 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Lets a new node take the place of a member in one step. Raft needs two majorities until that is done, one of the old members and one of the new.
+ * Replaces a member with a new node in one step. Raft uses joint consensus for this, which needs a majority of both the
+ * old and the new configuration.
  *
  * <h2>Phases</h2>
- * A node is set up and started, and the members change; the old one is held dead; it is readmitted, empty, and the new one is taken out.
+ * A new node is started and swapped in, and the old member is kept dead for the hold time. Healing adds the old member
+ * back with no data and removes the new one.
  *
  * <h2>Failure modes</h2>
- * Without a quorum the cluster agrees to no change: the injection fails, or the healing does and is tried again.
+ * Without a quorum the cluster rejects membership changes, so the injection fails or healing is retried.
  */
 record ReplaceMember(Node node, Controls controls, MembershipControl membership) implements Fault {
     static FaultVariant variant() {
-        return FaultVariant.of("Lets a new node take the place of a member, in one step, and turns that back later.")
+        return FaultVariant.of("Replaces a member with a new node in one step, and later reverts the change.")
                 .provedBy(OperatorFaults.MEMBERS)
                 .from(Profile.STORM)
                 .fewestNodes(3)
@@ -49,7 +51,7 @@ record ReplaceMember(Node node, Controls controls, MembershipControl membership)
         return Impact.doubtful(List.of(node));
     }
 
-    /** A new node has to start, and a leader that is cut off keeps the change until it steps down. */
+    /** Allows time for the new node to start, and for an isolated leader, which holds up the change, to step down. */
     @Override
     public Duration waits() {
         return Duration.ofSeconds(30);

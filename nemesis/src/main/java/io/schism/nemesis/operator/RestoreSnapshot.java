@@ -31,30 +31,30 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The operator's mistake: a snapshot that was taken some time ago is restored onto the whole cluster, although nothing was lost. What was
- * acknowledged in between is gone, although clients may have read it. A lesson: the run must be convicted.
+ * Simulates an operator error: restores an old snapshot onto a healthy cluster. Writes acknowledged since the snapshot
+ * are lost, even if clients have read them. This fault is a demonstration, and the run must end invalid.
  *
  * <h2>Phases</h2>
- * A snapshot is saved and laid ready on every node; clients go on; all nodes are killed, put back, started; waits until they serve. Nothing can
- * bring back what is gone.
+ * A snapshot is saved and staged on every node while clients keep writing. All nodes are then killed, restored and
+ * started, and the fault waits until they are healthy. The lost writes cannot be recovered.
  *
  * <h2>Failure modes</h2>
- * Without a majority, without a write since the snapshot, or when a node cannot read the snapshot, nothing is done. When it breaks off later, what
- * the system does from then on does not count.
+ * The fault is skipped if there is no quorum, nothing was written since the snapshot, or a node cannot read it. If the
+ * restore fails after that point, later behavior does not count against the system.
  */
 record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotControl snapshots) implements Fault {
     private static final Duration SERVES_AGAIN = Duration.ofSeconds(30);
 
-    /** More than any run writes, and less than a checker of positions can take. */
+    /** The revision bump: more than any run writes, but small enough for the revision checkers to handle. */
     private static final long AHEAD = 1_000_000;
 
     private static final Parameter<Duration> AGE =
-            Parameter.duration("age", "3s", "how old the snapshot is when it is restored");
+            Parameter.duration("age", "3s", "the age of the snapshot when it is restored");
 
     static FaultFamily family() {
         return new FaultFamily(
                 "restore",
-                "An operator's mistake: an old snapshot is restored onto all nodes although nothing was lost.",
+                "Simulates an operator error: restores an old snapshot onto all nodes of a healthy cluster.",
                 List.of(
                         variant(
                                 "snapshot",
@@ -63,7 +63,7 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
                                 SnapshotControl::refusal),
                         variant(
                                 "ahead",
-                                "The same, but revisions jump ahead and older ones count as compacted, so that watches and caches notice.",
+                                "Restores an old snapshot, bumps the revision and marks older ones as compacted, so that watches and caches notice.",
                                 AHEAD,
                                 SnapshotControl::aheadRefusal)));
     }
@@ -73,7 +73,7 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
         return FaultVariant.of(summary)
                 .provedBy("the revision before and after")
                 .momentary()
-                .onlyOnDemand("acknowledged writes are gone, so the run must end invalid; --workload set shows it best")
+                .onlyOnDemand("acknowledged writes are lost, so the run must end invalid; --workload set shows it best")
                 .needs(Control.SNAPSHOTS, refusal)
                 .parameters(AGE)
                 .named(
@@ -84,7 +84,7 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
 
     @Override
     public String name() {
-        return "restore a snapshot " + age.toMillis() + " ms old" + (ahead > 0 ? " with revisions ahead" : "");
+        return "restore a snapshot " + age.toMillis() + " ms old" + (ahead > 0 ? " with a revision bump" : "");
     }
 
     @Override
@@ -117,7 +117,10 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
         }
     }
 
-    /** Waits for all nodes. Asks for the position as soon as the first one serves: clients write again from then on. */
+    /**
+     * Waits for all nodes and returns the revision, read as soon as the first is healthy because clients then resume
+     * writing.
+     */
     private long firstServed() {
         List<Node> silent = new ArrayList<>();
         OptionalLong position = OptionalLong.empty();
@@ -130,7 +133,7 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
         }
         if (!silent.isEmpty()) {
             throw new FaultException(
-                    silent + " do not serve after they were put back; see their logs in the run directory");
+                    "the restore left " + Node.names(silent) + " unhealthy; see the node logs in the run directory");
         }
         return position.orElseThrow();
     }
@@ -166,13 +169,13 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
     private void onAll(Consumer<Node> deed) {
         PerNode.of(controls.nodes(), node -> {
             deed.accept(node);
-            return () -> {}; // there is no way to undo it, or no need
+            return () -> {}; // undoing is either impossible or unnecessary
         });
     }
 
     private void clientsGoOn() {
         if (!Polling.sleep(age)) {
-            throw new FaultException("interrupted before the snapshot was restored; nothing was done");
+            throw new FaultException("interrupted before the snapshot was restored nothing was changed");
         }
     }
 
@@ -181,7 +184,7 @@ record RestoreSnapshot(Duration age, long ahead, Controls controls, SnapshotCont
                 ahead == 0 ? now < last : now >= saved + ahead,
                 String.format(
                         Locale.ROOT,
-                        "all nodes were put back from revision %,d to a snapshot of revision %,d and are at %,d",
+                        "restored all nodes from revision %,d to a snapshot at revision %,d; the revision is now %,d",
                         last,
                         saved,
                         now),

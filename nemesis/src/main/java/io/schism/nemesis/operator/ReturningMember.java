@@ -9,7 +9,7 @@ import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
 import java.util.function.Supplier;
 
-/** A node that was removed in order: held dead against every other fault; healed, it is readmitted once, started once, and waited for until it serves. */
+/** Keeps a removed member dead. Healing adds it back once, starts it and waits until it is healthy. */
 final class ReturningMember implements Healing {
     private final Node node;
     private final Controls controls;
@@ -39,6 +39,6 @@ final class ReturningMember implements Healing {
             readmitted = true;
         }
         dead.close();
-        Recovery.require(controls, node, "it was let in again");
+        Recovery.require(controls, node, "it was added back");
     }
 }

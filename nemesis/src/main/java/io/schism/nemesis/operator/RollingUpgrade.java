@@ -21,25 +21,26 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Brings one node after the other to the other version, in a drawn order, as an operator does: the next when the one before serves again. The first
- * time that is an upgrade, the next time a downgrade where the system has one, and so on.
+ * Moves the nodes to the other version one at a time, in random order, waiting for each to become healthy. Successive
+ * injections alternate between upgrade and downgrade if the system supports downgrades.
  *
  * <h2>Phases</h2>
- * The cluster gets ready; a node restarts on the other version, serves, gap, the next. The healing brings the rest there too.
+ * The cluster is prepared. Each node restarts on the other version, followed by a gap. Healing finishes the remaining
+ * nodes.
  *
  * <h2>Failure modes</h2>
- * A node that does not start on the other version ends the roll and is reported. While another change of versions is under way it is left out.
+ * A node that does not start on the other version ends the rollout and is reported. The fault is skipped while another
+ * version change is in progress.
  */
 record RollingUpgrade(List<Node> order, Duration gap, String what, Controls controls, UpgradeControl upgrades)
         implements Fault {
     private static final Duration SERVES_AGAIN = Duration.ofSeconds(10);
 
-    private static final Parameter<Duration> GAP =
-            Parameter.duration("gap", "500ms", "the time between one node and the next");
+    private static final Parameter<Duration> GAP = Parameter.duration("gap", "500ms", "the wait between nodes");
 
     static FaultVariant variant() {
         return FaultVariant.of(
-                        "Upgrades one node after the other; the next time it turns them back, if the system can.")
+                        "Upgrades one node at a time. The next injection downgrades them, if the system supports it.")
                 .provedBy(OperatorFaults.VERSIONS)
                 .from(Profile.STORM)
                 .needs(Control.VERSIONS, UpgradeControl::refusal)

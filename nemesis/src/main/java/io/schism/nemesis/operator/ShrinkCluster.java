@@ -15,17 +15,18 @@ import io.schism.nemesis.target.Node;
 import java.util.List;
 
 /**
- * Takes a member out in order, while it runs, and lets it in again, empty, later.
+ * Removes a running member and later adds it back with no data.
  *
  * <h2>Phases</h2>
- * Removed, then stopped and held dead against every other fault; readmitted, started; waits until it serves.
+ * The member is removed, stopped and kept dead for the hold time. Healing adds it back, starts it and waits until it is
+ * healthy.
  *
  * <h2>Failure modes</h2>
- * Without a quorum the cluster agrees to no change: the injection fails, or the healing does and is tried again.
+ * Without a quorum the cluster rejects membership changes, so the injection fails or healing is retried.
  */
 record ShrinkCluster(Node node, Controls controls, MembershipControl membership) implements Fault {
     static FaultVariant variant() {
-        return FaultVariant.of("Removes a member, and lets it join again, empty, later.")
+        return FaultVariant.of("Removes a member and later adds it back with no data.")
                 .provedBy(OperatorFaults.MEMBERS)
                 .from(Profile.NIGHTLY)
                 .fewestNodes(3)

@@ -22,13 +22,13 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Asks the leader to hand over to another node.
+ * Transfers leadership to another node.
  *
  * <h2>Phases</h2>
- * Asked; in force as soon as the other leads, within three seconds. Nothing to heal: leadership belongs to whoever has it.
+ * The transfer is requested, and takes effect when the target becomes leader, within 3 s. There is nothing to heal.
  *
  * <h2>Failure modes</h2>
- * A leader that does not hand over, or an election in between: somebody else leads and the injection fails.
+ * The fault is skipped if the target does not become leader, for example because an election intervenes.
  */
 record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) implements Fault {
     private static final Duration LEADS_WITHIN = Duration.ofSeconds(3);
@@ -37,9 +37,9 @@ record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) impl
     static FaultFamily family() {
         return new FaultFamily(
                 "leadership",
-                "Moves the leadership to another node.",
-                List.of(FaultVariant.of("Asks the leader to hand over to another node.")
-                        .provedBy("who led before and who leads now")
+                "Transfers leadership to another node.",
+                List.of(FaultVariant.of("Asks the leader to transfer leadership to another node.")
+                        .provedBy("the leader before and after")
                         .momentary()
                         .fewestNodes(2)
                         .needs(Control.ADMINISTRATION, AdminControl::transferRefusal)
@@ -78,19 +78,21 @@ record TransferLeadership(Node to, AdminControl admin, ClusterView cluster) impl
         }
         String leader = Polling.until(to.name()::equals, this::leader, BETWEEN, LEADS_WITHIN);
         if (before.equals(to.name())) {
-            throw new NotNowException(to + " was to lead and did already");
+            throw new NotNowException(to + " was already the leader");
         }
         if (!leader.equals(to.name())) {
-            throw new NotNowException(to + " was to lead and " + leader + " does");
+            throw new NotNowException("leadership did not move to " + to + " (current leader: " + leader + ")");
         }
-        // Seen once is enough: under other faults the next election may come before the next look.
+        // One observation is enough: other faults may trigger another election before the next check.
         return Healing.of(
                 () -> new Proof(
-                        true, before + " led and " + leader + " leads", Map.of("before", before, "leader", leader)),
+                        true,
+                        "leader changed from " + before + " to " + leader,
+                        Map.of("before", before, "leader", leader)),
                 () -> {});
     }
 
     private String leader() {
-        return cluster.leader().map(Node::name).orElse("nobody");
+        return cluster.leader().map(Node::name).orElse("(none)");
     }
 }

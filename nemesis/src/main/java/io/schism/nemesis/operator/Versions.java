@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * One change of versions. Restarts nodes on another version, and tells which node runs which; a node that does not answer, because another
- * fault has stopped it, counts as what it said last. Safe for several threads.
+ * One version change. Restarts nodes on another version and tracks the version of each. For a node that another fault
+ * has stopped, the last reported version is used. Thread-safe.
  */
 final class Versions {
     private final Controls controls;
@@ -31,9 +31,9 @@ final class Versions {
     }
 
     /**
-     * Begins a change.
+     * Begins a version change.
      *
-     * @throws NotNowException when another one is under way, or the cluster is not ready for one
+     * @throws NotNowException if another change is in progress or the cluster is not ready
      */
     static Versions change(Controls controls, UpgradeControl upgrades) {
         try {
@@ -44,17 +44,17 @@ final class Versions {
         return new Versions(controls, upgrades);
     }
 
-    /** {@code upgrade to 3.7.4} or {@code downgrade to 3.6.17}. */
+    /** Describes the next change, such as {@code upgrade to 3.7.4} or {@code downgrade to 3.6.17}. */
     static String next(UpgradeControl upgrades) {
         return (upgrades.backwards() ? "downgrade to " : "upgrade to ") + upgrades.newVersion();
     }
 
-    /** Restarts the node on the version that the change leads to. */
+    /** Restarts the node on the new version. */
     void change(Node node) {
         restartOn(node, to);
     }
 
-    /** Restarts the node on the version that it had. */
+    /** Restarts the node on its original version. */
     void putBack(Node node) {
         restartOn(node, from);
     }
@@ -63,14 +63,14 @@ final class Versions {
         controls.processes().whileDead(node, dead -> upgrades.install(dead, version));
     }
 
-    /** That these nodes say they run the version that the change leads to. */
+    /** Verifies that the nodes report the new version. */
     Proof proof(List<Node> nodes) {
         return Readings.ofRunning(nodes, controls.processes(), this::read);
     }
 
     private Reading read(Node node) {
         upgrades.version(node).ifPresent(version -> seen.put(node, version));
-        String version = seen.getOrDefault(node, "of unknown version");
-        return new Reading(version.equals(to), node + " is " + version, version);
+        String version = seen.getOrDefault(node, "unknown");
+        return new Reading(version.equals(to), node + " runs version " + version, version);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * What operators do to a cluster in service, at bad moments: {@link io.schism.nemesis.operator.OperatorFaults} lists the families. Each is
- * one file over the ports for membership, administration and versions.
+ * Operator actions at inconvenient moments: membership changes, maintenance, upgrades and restores.
+ * {@link io.schism.nemesis.operator.OperatorFaults} lists the families.
  */
 @NullMarked
 package io.schism.nemesis.operator;

@@ -5,6 +5,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.NotNowException;
+import io.schism.nemesis.Plurals;
 import io.schism.nemesis.Polling;
 import io.schism.nemesis.Uninterrupted;
 import io.schism.nemesis.family.FaultFamily;
@@ -24,14 +25,15 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Takes memory from nodes until the kernel kills them.
+ * Lowers the memory limit of nodes until the OOM killer kills them.
  *
  * <h2>Phases</h2>
- * The limit is lowered; the kernel kills; held dead against every other fault; the memory is given back and the node started.
+ * The limit is lowered, and the node is OOM-killed and kept dead for the hold time. Healing removes the limit and
+ * starts the node.
  *
  * <h2>Failure modes</h2>
- * The kernel kills only a node that asks for memory. If it does not within ten seconds, the injection fails and the memory is given back. If
- * another fault has stopped the node, this one is left out.
+ * The kernel kills a node only when it allocates memory. If that does not happen within 10 s, the limit is removed and
+ * the injection fails. The fault is skipped if another fault has stopped the node.
  */
 record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses processes) implements Fault {
     private static final Duration KILLED_WITHIN = Duration.ofSeconds(10);
@@ -41,9 +43,9 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
     static FaultFamily family() {
         return new FaultFamily(
                 "memory",
-                "Reduces the memory of its target until the kernel kills it, and starts it again.",
-                FaultVariant.of("Lets the kernel kill %s for want of memory.")
-                        .provedBy("the kernel's count of processes killed for want of memory")
+                "Lowers the target's memory limit until it is OOM-killed, then restarts it.",
+                FaultVariant.of("Triggers an OOM kill of %s.")
+                        .provedBy("the kernel's OOM kill count")
                         .needs(Control.MEMORY, MemoryControl::refusal)
                         .forEachTarget((planned, nodes, controls, random) ->
                                 new ExhaustMemory(nodes, controls.get(Control.MEMORY), controls.processes())));
@@ -69,7 +71,7 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
         try {
             return exhausted(PerNode.of(nodes, memory::squeeze));
         } catch (RuntimeException e) {
-            // Some may have been killed before it failed on another.
+            // Some nodes may have been killed before the failure on another.
             Uninterrupted.run(() -> nodes.forEach(processes::restore));
             throw e;
         }
@@ -94,7 +96,7 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
     private Reading read(Node node, long kills) {
         return new Reading(
                 kills > 0 && processes.state(node) == State.DEAD,
-                "the kernel killed " + node + " " + kills + " times",
+                node + " was OOM-killed " + Plurals.count(kills, "time"),
                 kills);
     }
 
@@ -102,17 +104,17 @@ record ExhaustMemory(List<Node> nodes, MemoryControl memory, SharedProcesses pro
         if (!within(KILLED_WITHIN, node, () -> processes.state(node) == State.DEAD)) {
             throw processes.stopped(node)
                     ? asksForNone(node)
-                    : new FaultException(node + " was not killed for want of memory within " + KILLED_WITHIN.toSeconds()
-                            + " s; it asked for none");
+                    : new FaultException(node + " was not OOM-killed within " + KILLED_WITHIN.toSeconds()
+                            + " s; it did not allocate memory");
         }
-        // The counter may lag behind the death.
+        // The OOM kill counter may lag behind the process exit.
         if (!within(COUNTED_WITHIN, node, () -> squeezed.kills() > 0)) {
             throw asksForNone(node);
         }
     }
 
     private static NotNowException asksForNone(Node node) {
-        return new NotNowException(node + " is dead or stopped by something else and asks for no memory");
+        return new NotNowException(node + " cannot be OOM-killed because something else killed or stopped it");
     }
 
     private static boolean within(Duration time, Node node, Supplier<Boolean> condition) {

@@ -17,22 +17,22 @@ import io.schism.nemesis.target.ProcessControl.State;
 import java.util.List;
 
 /**
- * Freezes nodes with the kernel's freezer: what a stalled virtual machine looks like from outside. Unlike a stopped process a frozen one
- * does not even take a signal.
+ * Freezes nodes with the cgroup freezer, which resembles a stalled virtual machine. Unlike a paused process, a frozen
+ * one does not even handle signals.
  *
  * <h2>Phases</h2>
- * Frozen; held; thawed when no other fault holds it frozen.
+ * The node is frozen for the hold time, and thawed once no other fault holds it frozen.
  *
  * <h2>Failure modes</h2>
- * A node that another fault kills meanwhile is thawed so that it can die, and frozen again when it comes back.
+ * If another fault kills the node, it is thawed so that it can exit, and frozen again after it restarts.
  */
 record FreezeProcess(List<Node> nodes, SharedProcesses processes) implements Fault {
     static FaultFamily family() {
         return new FaultFamily(
                 "freeze",
-                "Freezes its target with the kernel's freezer (cgroup), as a stalled virtual machine does.",
-                FaultVariant.of("Freezes %s with the kernel's freezer.")
-                        .provedBy("the kernel says that it is frozen")
+                "Freezes the target with the cgroup freezer, like a stalled virtual machine.",
+                FaultVariant.of("Freezes %s with the cgroup freezer.")
+                        .provedBy("the freezer state, read from the kernel")
                         .needs(Control.FREEZER, FreezeControl::refusal)
                         .forEachTarget(
                                 (planned, nodes, controls, random) -> new FreezeProcess(nodes, controls.processes())));
@@ -59,7 +59,7 @@ record FreezeProcess(List<Node> nodes, SharedProcesses processes) implements Fau
             return new Reading(true, node + " is frozen", "frozen");
         }
         return processes.state(node) == State.DEAD
-                ? new Reading(true, node + " is dead by another fault", "dead")
+                ? new Reading(true, node + " was killed by another fault", "dead")
                 : new Reading(false, node + " is not frozen", "running");
     }
 }

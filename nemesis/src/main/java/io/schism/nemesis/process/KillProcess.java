@@ -18,34 +18,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kills nodes with SIGKILL, or asks them to end with SIGTERM, and starts them again on their old data.
+ * Stops nodes with SIGKILL or SIGTERM and restarts them with their existing data.
  *
  * <h2>Phases</h2>
- * The signal, gone (SIGKILL after a SIGTERM that is ignored); held dead against every other fault; started again when no other fault holds
- * it dead.
+ * The signal is sent, followed by SIGKILL if SIGTERM is ignored. The node is kept dead for the hold time, and restarted
+ * once no other fault holds it dead.
  *
  * <h2>Failure modes</h2>
- * A process that does not go, or does not start again, is reported. One that comes back by itself while held is no proof. After a
- * SIGTERM a leader may hand over before it ends; then there is no outage.
+ * A process that does not exit or does not restart is reported. The verification fails if the node restarts on its own.
+ * After SIGTERM, a leader may transfer leadership before it exits, which avoids an outage.
  */
 record KillProcess(boolean gently, List<Node> nodes, SharedProcesses processes) implements Fault {
     static FaultFamily killing() {
         return new FaultFamily(
                 "kill",
-                "Kills its target with SIGKILL and starts it again on its old data.",
+                "Kills the target with SIGKILL and restarts it with its existing data.",
                 variants(false, "Kills %s with SIGKILL."));
     }
 
     static FaultFamily terminating() {
         return new FaultFamily(
                 "terminate",
-                "Stops its target with SIGTERM, so that it shuts down cleanly, and starts it again on its old data.",
-                variants(true, "Ends %s with SIGTERM."));
+                "Shuts the target down gracefully with SIGTERM and restarts it with its existing data.",
+                variants(true, "Stops %s with SIGTERM."));
     }
 
     private static List<FaultVariant> variants(boolean gently, String summary) {
         return FaultVariant.of(summary)
-                .provedBy("the old process is gone")
+                .provedBy("the exit of the old process")
                 .forEachTarget(
                         (planned, nodes, controls, random) -> new KillProcess(gently, nodes, controls.processes()));
     }
@@ -64,16 +64,16 @@ record KillProcess(boolean gently, List<Node> nodes, SharedProcesses processes) 
     public Healing inject() {
         Map<Node, Long> alive = new LinkedHashMap<>();
         nodes.forEach(node -> processes.pid(node).ifPresent(pid -> alive.put(node, pid)));
-        // A node that was dead already proves nothing: a fault that replaces it may have to start it for a moment.
+        // Verify only nodes that were alive. A fault that is replacing a dead node may have to start it briefly.
         List<Node> asked = alive.isEmpty() ? nodes : List.copyOf(alive.keySet());
         PerNode<Hold> held = PerNode.of(nodes, gently ? processes::terminate : processes::kill);
         return Healing.of(() -> Readings.of(asked, node -> read(node, alive.get(node))), held::close);
     }
 
     private Reading read(Node node, @Nullable Long pid) {
-        String process = pid == null ? node + ", dead before," : "pid " + pid + " of " + node;
+        String process = pid == null ? node + ", which was already dead," : "pid " + pid + " of " + node;
         return processes.state(node) == State.DEAD
                 ? new Reading(true, process + " is gone", "dead")
-                : new Reading(false, process + " is still there or came back", "alive");
+                : new Reading(false, process + " is still running or was restarted", "alive");
     }
 }

@@ -16,21 +16,21 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Stops nodes with SIGSTOP. They keep their connections and their memory, and a leader still believes that it leads.
+ * Pauses nodes with SIGSTOP. They keep their connections and memory, and a paused leader still considers itself leader.
  *
  * <h2>Phases</h2>
- * SIGSTOP, stopped; held; SIGCONT when no other fault holds it stopped or dead.
+ * The node gets SIGSTOP, and after the hold time SIGCONT, once no other fault holds it paused or dead.
  *
  * <h2>Failure modes</h2>
- * A node that another fault kills meanwhile is dead, not paused; the evidence says so. When that kill heals first, the node starts and is
- * paused again at once.
+ * If another fault kills the node, the verification reports it as dead. If that kill is healed first, the node starts
+ * and is paused again immediately.
  */
 record PauseProcess(List<Node> nodes, SharedProcesses processes) implements Fault {
     static FaultFamily family() {
         return new FaultFamily(
                 "pause",
-                "Stops its target with SIGSTOP. It keeps its connections and its memory, and a leader still believes that it leads.",
-                FaultVariant.of("Stops %s with SIGSTOP.")
+                "Pauses the target with SIGSTOP. It keeps its connections and memory, and a leader still considers itself leader.",
+                FaultVariant.of("Pauses %s with SIGSTOP.")
                         .provedBy("the state of the process, read from the operating system")
                         .forEachTarget(
                                 (planned, nodes, controls, random) -> new PauseProcess(nodes, controls.processes())));

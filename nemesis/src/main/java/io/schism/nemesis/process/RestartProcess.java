@@ -18,25 +18,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Kills nodes, all of them before the first is started again, and starts them at once.
+ * Kills all target nodes and then restarts them immediately.
  *
  * <h2>Phases</h2>
- * SIGKILL of each; start of each. Nothing is held and nothing is left to heal.
+ * Every target gets SIGKILL before the first is restarted. There is no hold time.
  *
  * <h2>Failure modes</h2>
- * A node that another fault holds dead stays dead, and a paused one is paused again with its new pid; the evidence says so.
+ * A node that another fault holds dead stays dead, which the verification reports. A paused node is paused again after
+ * its restart.
  */
 record RestartProcess(List<Node> nodes, SharedProcesses processes) implements Fault {
     static FaultFamily family() {
         List<FaultVariant> variants = new ArrayList<>(FaultVariant.of("Restarts %s right after a SIGKILL.")
-                .provedBy("the process numbers before and after")
+                .provedBy("the process IDs before and after")
                 .momentary()
                 .forEachTarget((planned, nodes, controls, random) -> new RestartProcess(nodes, controls.processes())));
         variants.add(RollingRestart.variant());
         return new FaultFamily(
-                "restart",
-                "Kills its target and starts it again at once; or all nodes, one after the other.",
-                variants);
+                "restart", "Kills and immediately restarts the target, or restarts all nodes one at a time.", variants);
     }
 
     @Override
@@ -55,7 +54,7 @@ record RestartProcess(List<Node> nodes, SharedProcesses processes) implements Fa
         nodes.forEach(node -> before.put(node, processes.pid(node)));
         PerNode<Hold> held = PerNode.of(nodes, processes::kill);
         held.close();
-        // Starts nodes that did not start, and leaves others alone.
+        // Healing retries any node that failed to start.
         return Healing.of(
                 () -> Readings.of(nodes, node -> read(node, before)), () -> nodes.forEach(processes::restore));
     }
@@ -66,11 +65,11 @@ record RestartProcess(List<Node> nodes, SharedProcesses processes) implements Fa
         if (now.isEmpty()) {
             return processes.heldDead(node)
                     ? new Reading(true, node + " is held dead by another fault", "dead")
-                    : new Reading(false, node + " did not come back", "dead");
+                    : new Reading(false, node + " did not restart", "dead");
         }
         return new Reading(
                 !now.equals(old),
-                node + " was pid " + old.map(String::valueOf).orElse("none") + " and is " + now.get(),
+                node + " was pid " + old.map(String::valueOf).orElse("none") + " and is now pid " + now.get(),
                 now.get());
     }
 }

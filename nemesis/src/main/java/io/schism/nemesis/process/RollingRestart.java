@@ -3,6 +3,7 @@ package io.schism.nemesis.process;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Plurals;
 import io.schism.nemesis.Proof;
 import io.schism.nemesis.Recurring;
 import io.schism.nemesis.family.Controls;
@@ -21,23 +22,22 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Restarts one node after the other, in a drawn order, as an operator does: the next when the one before serves again.
+ * Restarts the nodes one at a time, in random order, waiting for each to become healthy.
  *
  * <h2>Phases</h2>
- * Restart, wait until it serves, gap, the next; ends early when the hold ends first.
+ * Each node is restarted and awaited, followed by a gap. The restart stops early when the hold time ends.
  *
  * <h2>Failure modes</h2>
- * The restart goes on without a node that does not serve again within ten seconds. A node that does not start ends it.
+ * If a node is not healthy within 10 s, the restart continues with the next. A node that fails to start ends it.
  */
 record RollingRestart(List<Node> order, Duration gap, Controls controls) implements Fault {
     private static final Duration SERVES_AGAIN = Duration.ofSeconds(10);
 
-    private static final Parameter<Duration> GAP =
-            Parameter.duration("gap", "500ms", "the time between one node and the next");
+    private static final Parameter<Duration> GAP = Parameter.duration("gap", "500ms", "the wait between nodes");
 
     static FaultVariant variant() {
-        return FaultVariant.of("Restarts one node after the other; the next when the last one serves.")
-                .provedBy("the process numbers before and after")
+        return FaultVariant.of("Restarts one node at a time, waiting for each to become healthy.")
+                .provedBy("the process IDs before and after")
                 .from(Profile.NIGHTLY)
                 .parameters(GAP)
                 .named("rolling", (planned, nodes, controls, random) -> {
@@ -83,7 +83,8 @@ record RollingRestart(List<Node> order, Duration gap, Controls controls) impleme
         restarted.forEach((node, pid) -> measures.put(node.name(), pid));
         return new Proof(
                 !restarted.isEmpty() && roll.failure().isEmpty(),
-                restarted.size() + " of " + order.size() + " nodes have a new pid" + roll.failureInWords(),
+                restarted.size() + " of " + Plurals.count(order.size(), "node") + " restarted with a new pid"
+                        + roll.failureInWords(),
                 measures);
     }
 }

@@ -3,6 +3,7 @@ package io.schism.nemesis.process;
 import io.schism.nemesis.Fault;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
+import io.schism.nemesis.Plurals;
 import io.schism.nemesis.family.FaultFamily;
 import io.schism.nemesis.family.FaultVariant;
 import io.schism.nemesis.family.PerNode;
@@ -18,25 +19,24 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Gives nodes a small share of a core: everything they do is late and nothing fails.
+ * Throttles nodes to a fraction of a CPU core, which slows them down without making anything fail.
  *
  * <h2>Phases</h2>
- * Limited; held; the limit is lifted.
+ * The CPU limit applies for the hold time.
  *
  * <h2>Failure modes</h2>
- * An idle node is never held back: no proof.
+ * The fault cannot be verified on an idle node, because it is never throttled.
  */
 record SlowProcessor(List<Node> nodes, double cores, CpuControl cpu, SharedProcesses processes) implements Fault {
-    private static final Parameter<Double> CORES = Parameter.number(
-                    "cores", "0.05", "how much of a processor core it gets")
-            .in("more than 0", cores -> cores > 0);
+    private static final Parameter<Double> CORES =
+            Parameter.number("cores", "0.05", "the CPU limit, in cores").in("more than 0", cores -> cores > 0);
 
     static FaultFamily family() {
         return new FaultFamily(
                 "cpu-throttle",
-                "Gives its target a small share of a core: everything becomes slow, nothing fails.",
-                FaultVariant.of("Gives %s a small share of a core.")
-                        .provedBy("how often the kernel held it back")
+                "Throttles the target to a fraction of a CPU core, which slows it down without causing errors.",
+                FaultVariant.of("Throttles %s to a fraction of a CPU core.")
+                        .provedBy("the number of times the kernel throttled the node")
                         .needs(Control.PROCESSOR, CpuControl::refusal)
                         .parameters(CORES)
                         .forEachTarget((planned, nodes, controls, random) -> new SlowProcessor(
@@ -45,7 +45,7 @@ record SlowProcessor(List<Node> nodes, double cores, CpuControl cpu, SharedProce
 
     @Override
     public String name() {
-        return String.format(Locale.ROOT, "slow %s to %.2f cores", Node.names(nodes), cores);
+        return String.format(Locale.ROOT, "throttle %s to %.2f cores", Node.names(nodes), cores);
     }
 
     @Override
@@ -63,6 +63,6 @@ record SlowProcessor(List<Node> nodes, double cores, CpuControl cpu, SharedProce
     }
 
     private static Reading read(Node node, long throttled) {
-        return new Reading(throttled > 0, node + " was held back " + throttled + " times", throttled);
+        return new Reading(throttled > 0, node + " was throttled " + Plurals.count(throttled, "time"), throttled);
     }
 }

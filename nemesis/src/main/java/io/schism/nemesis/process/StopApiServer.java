@@ -23,26 +23,27 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Kills or pauses the API servers in front of nodes; the nodes go on. A killed server must fill its cache again. A paused one wakes up with an old cache.
+ * Kills or pauses the API servers in front of nodes, leaving the nodes running. A killed server must refill its cache,
+ * and a paused one resumes with a stale cache.
  *
  * <h2>Phases</h2>
- * The signal; the state is read back at once. A paused server is held, then gets SIGCONT. A killed one is started again without the nemesis.
+ * The signal is sent and the process state is verified immediately. A paused server gets SIGCONT after the hold time. A
+ * killed server is restarted automatically, not by the nemesis.
  *
  * <h2>Failure modes</h2>
- * Servers that do not run just then are passed over. A kill ends a pause of the same server.
+ * Servers that are not running are ignored. A kill ends a pause of the same server.
  */
 record StopApiServer(Signal signal, List<Node> nodes, ApiServerControl servers) implements Fault {
 
     static FaultFamily family() {
         return new FaultFamily(
                 "api-server",
-                "Kills or pauses the API servers of Kubernetes in front of its target.",
+                "Kills or pauses the Kubernetes API servers in front of the target.",
                 List.of(
-                        described(
-                                        "Kills API servers with SIGKILL. They start again after a second, with an empty cache.")
+                        described("Kills API servers with SIGKILL. They restart after 1 s with an empty cache.")
                                 .momentary()
                                 .named("kill", sending(Signal.KILL)),
-                        described("Stops API servers with SIGSTOP. Their caches grow old.")
+                        described("Pauses API servers with SIGSTOP, so their caches become stale.")
                                 .named("pause", sending(Signal.STOP))));
     }
 
@@ -76,7 +77,7 @@ record StopApiServer(Signal signal, List<Node> nodes, ApiServerControl servers) 
                 .filter(pid -> servers.state(pid) == State.RUNNING)
                 .ifPresent(pid -> pids.put(node, pid)));
         if (pids.isEmpty()) {
-            throw new NotNowException("no API server of " + Node.names(nodes) + " ran just then");
+            throw new NotNowException("no API server of " + Node.names(nodes) + " was running");
         }
         List<Node> hit = List.copyOf(pids.keySet());
         PerNode<Stopped> stopped = PerNode.of(hit, node -> stop(Objects.requireNonNull(pids.get(node))));

@@ -5,6 +5,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.Healing;
 import io.schism.nemesis.Impact;
 import io.schism.nemesis.NotNowException;
+import io.schism.nemesis.Plurals;
 import io.schism.nemesis.Proof;
 import io.schism.nemesis.Uninterrupted;
 import io.schism.nemesis.family.Controls;
@@ -18,28 +19,26 @@ import io.schism.nemesis.target.Control;
 import io.schism.nemesis.target.MembershipControl;
 import io.schism.nemesis.target.Node;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /**
- * A machine is lost with its disk and replaced: the node is killed, removed from the cluster, emptied and added again.
+ * Simulates replacing a machine and its disk: the node is killed, removed from the cluster, wiped and added back.
  *
  * <h2>Phases</h2>
- * Kill, remove, wipe, add again; held dead; started; waits until it serves, because wiping a second node before this one has caught up could
- * lose data that only the two had.
+ * The node is killed, removed, wiped, added back and kept dead for the hold time. Healing starts it and waits until it
+ * is healthy, because wiping a second node before then could lose data that only those two had.
  *
  * <h2>Failure modes</h2>
- * Without a quorum the cluster agrees to no change of members: the injection fails and the node is started on its old data. One that
- * does not serve again within twenty seconds is not healed.
+ * Without a quorum the cluster rejects the removal, so the node is restarted with its existing data and the fault is
+ * skipped. Healing fails if the node is not healthy within 20 s.
  */
 record WipeNode(Node node, Controls controls, MembershipControl membership) implements Fault {
     static FaultFamily family() {
         return new FaultFamily(
                 "wipe",
-                "A machine is lost with its disk and replaced: the node is killed, removed, its data thrown away, and it joins again"
-                        + " empty.",
-                FaultVariant.of("Replaces %s by an empty member.")
-                        .provedBy("the bytes thrown away")
+                "Simulates replacing a machine and its disk: the node is killed, removed, wiped and added back with no data.",
+                FaultVariant.of("Replaces %s with an empty member.")
+                        .provedBy("the number of bytes deleted")
                         .from(Profile.NIGHTLY)
                         .fewestNodes(3)
                         .needs(Control.MEMBERSHIP, MembershipControl::refusal)
@@ -73,12 +72,12 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
         return replacement;
     }
 
-    /** The old data is gone: adding the node again is tried until it works. */
+    /** The wiped node. Its data is gone, so adding it back is retried until it succeeds. */
     private final class Replacement implements Healing {
         private final Hold dead;
         private long wiped;
         private boolean readmitted;
-        private String standing = "it is an empty member again";
+        private String standing = "it was added back as an empty member";
 
         Replacement(Hold dead) {
             this.dead = dead;
@@ -90,7 +89,7 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
                 membership.readmit(node);
                 readmitted = true;
             } catch (FaultException e) {
-                standing = "it could not be readmitted yet: " + e.getMessage();
+                standing = "it could not be added back yet: " + e.getMessage();
             }
         }
 
@@ -98,7 +97,7 @@ record WipeNode(Node node, Controls controls, MembershipControl membership) impl
         public Proof prove() {
             return new Proof(
                     wiped > 0,
-                    String.format(Locale.ROOT, "%,d bytes of %s thrown away; %s", wiped, node, standing),
+                    Plurals.count(wiped, "byte") + " deleted on " + node + "; " + standing,
                     Map.of("bytes", wiped));
         }
 

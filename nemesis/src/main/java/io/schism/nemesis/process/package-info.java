@@ -1,5 +1,5 @@
 /**
- * Faults of the process: {@link io.schism.nemesis.process.ProcessFaults} lists the families. Each fault is one file and acts through
+ * Process faults, listed by {@link io.schism.nemesis.process.ProcessFaults} and injected through
  * {@link io.schism.nemesis.family.SharedProcesses}.
  */
 @NullMarked

@@ -11,17 +11,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A situation in which replicated systems fail, and the faults that bring it about. None is made for one bug or one system. The times suit an election
- * time-out of a second; {@link Aiming} holds the faults longer when they were not enough.
+ * A targeted fault scenario: a sequence of faults that provokes a condition under which replicated systems tend to
+ * fail. No scenario is specific to one bug or system. The timings assume an election timeout of 1 s; {@link Aiming}
+ * extends the hold times if a scenario misses its condition.
  */
 public enum Aim {
-    /** It is cut off, and the others elect another. What they answered before reaches it afterwards, ahead of the news. */
+    /**
+     * Isolates the leader so that the others elect a new one. Their earlier responses are delayed, and reach the stale
+     * leader before it learns of the new term.
+     */
     CUT_LEADER(
             Coverage.STALE_LEADER_READ,
             Step.hearsLate(0, 3500, 3000).optional(),
             new Step(400, 2500, "partition", "leader", Map.of())),
 
-    /** As {@link #KILLED_LEADER}, but paused. It wakes up with requests and timers from a term that is over, and for a moment nobody can tell it so. */
+    /**
+     * Pauses the leader after the same partitions as {@link #KILLED_LEADER}. It resumes with requests and timers from
+     * an old term, and stays isolated briefly so that it cannot learn of the new one.
+     */
     PAUSED_LEADER(
             Coverage.STALE_LEADER,
             new Step(0, 3400, "partition", "one-link", Map.of()).optional(),
@@ -31,8 +38,9 @@ public enum Aim {
             Step.slowLinks(700, 1700).optional()),
 
     /**
-     * One follower misses its last commits, and can still be the first to stand for election. Then nobody hears it: it acknowledges writes whose commit nobody
-     * learns of, and dies with entries that nobody has. Slow links give clients time to ask its successor before that has committed anything.
+     * Cuts one follower off from the leader's last commits; that follower can still be the first candidate. Then drops
+     * the leader's outbound traffic and kills it, so it dies with unannounced commits and unreplicated entries. Slow
+     * links give clients time to query the new leader before it has committed anything.
      */
     KILLED_LEADER(
             Coverage.WRITE_IN_FLIGHT,
@@ -41,19 +49,28 @@ public enum Aim {
             new Step(400, 1900, "kill", "leader", Map.of()),
             Step.slowLinks(700, 1900).optional()),
 
-    /** It is still asked, and has much to catch up with afterwards. What was sent to it meanwhile is lost with the connections, so it may need a snapshot. */
+    /**
+     * Isolates one node while clients still query it. Resetting its connections discards the queued messages, so it may
+     * need a snapshot to catch up.
+     */
     NODE_LEFT_BEHIND(
             Coverage.SNAPSHOT_INSTALLED,
             new Step(0, 4000, "partition", "one", Map.of()),
             new Step(3700, 0, "reset", "all", Map.of()).optional()),
 
-    /** Its timers go on while all that waits for its log stands still. A short cut deposes it, and two more seconds pass. */
+    /**
+     * Blocks the leader's fsync while its timers keep running. A short partition forces an election, and fsync stays
+     * blocked for over 2 s more.
+     */
     STALLED_LEADER(
             Coverage.DISK_FAULT,
             new Step(0, 4600, "disk", "slow-fsync", Map.of("target", "leader", "delay", "4600ms")),
             new Step(400, 1500, "partition", "leader", Map.of()).optional()),
 
-    /** It hears the others later and later, but never nothing. So it takes itself for the leader for seconds after nobody hears it any more. */
+    /**
+     * Gradually delays the leader's inbound traffic, then drops its outbound traffic. Delayed responses keep arriving,
+     * so it considers itself leader for seconds after it was replaced.
+     */
     FADING_LEADER(
             Coverage.STALE_LEADER_READ,
             Step.hearsLate(0, 11_500, 800),
@@ -64,16 +81,22 @@ public enum Aim {
             Step.hearsLate(4500, 7000, 800),
             new Step(6700, 4800, "partition", "leader-drop-outbound", Map.of())),
 
-    /** It is still writing entries of a leader that is deposed meanwhile. With five nodes it is cut off together with that leader. */
+    /**
+     * Delays a follower's fsync, so that it is still writing entries when their leader is replaced. With five nodes, it
+     * is partitioned together with that leader.
+     */
     SLOW_FOLLOWER(
             Coverage.DISK_FAULT,
             new Step(0, 6000, "disk", "slow-fsync", Map.of("target", "follower", "delay", "4s")),
             new Step(400, 2500, "partition", "leader-in-minority", Map.of())),
 
-    /** It meets the cluster at full speed. No sync ends in its first moment, so whatever is acknowledged before its sync is lost. */
+    /** Cuts power under full load. fsync is blocked first, so any write acknowledged before its fsync is lost. */
     POWER_FAILURE(Coverage.WRITE_BEFORE_POWER_FAILURE, new Step(0, 300, "power", "all", Map.of())),
 
-    /** All that is only in memory is lost. A power failure does that, too. */
+    /**
+     * Kills all nodes, losing all in-memory state. Used only if {@link #POWER_FAILURE}, which also does that, is
+     * unsupported.
+     */
     ALL_KILLED(Coverage.FULL_CLUSTER_STOP, new Step(0, 300, "kill", "all", Map.of()));
 
     private final Coverage coverage;
@@ -95,22 +118,22 @@ public enum Aim {
         return steps;
     }
 
-    /** Whether the whole cluster has to start again, which can take the rest of a run. */
+    /** Returns whether the scenario restarts the whole cluster, which can take the rest of the run. */
     boolean stopsAll() {
         return this == POWER_FAILURE || this == ALL_KILLED;
     }
 
-    /** Whether a node has to start again. */
+    /** Returns whether the scenario restarts at least one node. */
     boolean kills() {
         return stopsAll() || this == KILLED_LEADER;
     }
 
-    /** Whether it takes too long for the first round, which has to fit into 30 s. */
+    /** Returns whether the scenario is too long for the first round, which must fit into 30 s. */
     boolean slow() {
         return this == FADING_LEADER || this == SLOW_FOLLOWER;
     }
 
-    /** The faults of all aims, each as {@code family:variant}. */
+    /** Returns the labels of the faults that any scenario uses. */
     public static Set<String> faults() {
         return Stream.of(values())
                 .flatMap(aim -> aim.steps.stream())
@@ -118,7 +141,7 @@ public enum Aim {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** The controls that the faults of all aims use. */
+    /** Returns the controls that any scenario needs. */
     public static Set<Control<?>> needs(FaultCatalog catalog) {
         return Stream.of(values())
                 .flatMap(aim -> aim.steps.stream())
@@ -127,10 +150,10 @@ public enum Aim {
     }
 
     /**
-     * One fault.
+     * One fault of a scenario.
      *
-     * @param afterMillis when it begins, from the first fault of its aim
-     * @param needed false when it only widens the moment, and is left out where it cannot be had
+     * @param afterMillis the start time, relative to the scenario's first fault
+     * @param needed false if the step only widens the vulnerable window and can be skipped where unsupported
      */
     record Step(
             int afterMillis,
@@ -143,7 +166,7 @@ public enum Aim {
             this(afterMillis, holdMillis, fault, variant, parameters, true);
         }
 
-        /** What the others send to the leader is delayed. Such delays add up. */
+        /** Returns a step that delays the leader's inbound peer traffic. Overlapping delays add up. */
         static Step hearsLate(int afterMillis, int holdMillis, int delayMillis) {
             return new Step(
                     afterMillis,
@@ -153,7 +176,7 @@ public enum Aim {
                     Map.of("target", "leader", "delay", delayMillis + "ms", "jitter", "0ms", "links", "peers-in"));
         }
 
-        /** All nodes are far apart. */
+        /** Returns a step that delays the traffic between all nodes. */
         static Step slowLinks(int afterMillis, int holdMillis) {
             return new Step(afterMillis, holdMillis, "packet", "delay", Map.of("target", "all", "delay", "50ms"));
         }

@@ -24,27 +24,28 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses faults while a run goes on. It takes each {@link Aim} once in a round, in an order drawn from the seed. From the second round on, those whose
- * situation has still not occurred come first, and their faults are held longer. Slow aims begin with the second round. After a near miss the same aim
- * comes again at once and for longer, once in a round. Used by one thread at a time.
+ * Schedules targeted faults during a run. Each round runs every {@link Aim} once, in a seeded random order. From the
+ * second round on, slow scenarios are included, and scenarios whose condition has not yet occurred run first with
+ * longer hold times. After a near miss, the scenario is repeated immediately with longer hold times, at most once per
+ * round. Not thread-safe.
  */
 public final class Aiming {
-    /** What {@code --faults} calls it. */
+    /** The value of {@code --faults} that selects targeted faults. */
     public static final String WORD = "targeted";
 
-    /** Counting takes longer as the history grows, so it ends after so many rounds. */
+    /** The number of rounds that use coverage feedback. Computing it gets slower as the history grows. */
     private static final int COUNTED_ROUNDS = 4;
 
     private static final Duration QUIET = Duration.ofSeconds(2);
     private static final Duration ROUND = Duration.ofSeconds(28);
 
-    /** The stop of all nodes begins so long before the end of the run at the latest. The final reads show what it has lost. */
+    /** Time reserved at the end of the run for the full-cluster stop. The final reads reveal any lost writes. */
     private static final Duration LAST_AIM = Duration.ofSeconds(2);
 
-    /** How long to wait for a node that starts. Without it, the next aim would take the majority away. */
+    /** Maximum wait for a restarting node. Without the wait, the next scenario would break the quorum. */
     private static final Duration RESTART = Duration.ofSeconds(10);
 
-    /** How long to wait for a node that is only behind. On a busy machine it has to catch up during the next aim. */
+    /** Maximum wait for a lagging node. On a busy machine, it finishes catching up during the next scenario. */
     private static final Duration CATCH_UP = Duration.ofMillis(1200);
 
     private final Map<Aim, List<Aim.Step>> possible = new EnumMap<>(Aim.class);
@@ -58,23 +59,23 @@ public final class Aiming {
     private int faults;
     private boolean repeated;
 
-    /** The aim before, and when it began. */
+    /** The previous scenario, which started at {@link #lastBegun}. */
     private @Nullable Aim last;
 
     private Duration lastBegun = Duration.ZERO;
 
-    /** What the record of the run shows so far. Asked on a thread of the nemesis. */
+    /** Feedback from the run's history so far. Called on a nemesis thread. */
     public interface Seen {
         /** Returns the coverage items that the run can observe but that have not occurred yet. */
         Set<Coverage> missing();
 
-        /** Whether a node has answered since this time of the run although its answer could have been old. */
+        /** Returns whether, since the given run time, a node has responded while its data could have been stale. */
         boolean nearMissSince(Duration time);
     }
 
-    /** Finds out which aims can be had with these controls; no node has to run yet. */
+    /** Determines which scenarios the controls support. The nodes need not be running yet. */
     public Aiming(FaultCatalog catalog, Controls controls, Duration timeLimit, long seed) {
-        // The first numbers of a Random hardly differ for neighbouring seeds.
+        // The first values of Random barely differ for adjacent seeds, so scramble the seed.
         random = new Random(new SplittableRandom(seed).nextLong());
         quiet = Collections.min(List.of(QUIET, timeLimit.dividedBy(10)));
         this.timeLimit = timeLimit;
@@ -98,22 +99,27 @@ public final class Aiming {
         }
     }
 
-    /** The families of faults that cannot be had here, one sentence a reason. */
+    /** Describes the unsupported fault families, one line per reason. */
     public List<String> leftOutInWords() {
         return new Repertoire(List.of(), leftOut).leftOutInWords();
     }
 
-    /** No fault begins before this time of the run. */
+    /** Returns the earliest start time of a fault, relative to the start of the run. */
     Duration begin() {
         return quiet;
     }
 
-    /** Until when at most to wait for the cluster to recover from the aim that has ended now. The stop of all nodes must still fit into the run. */
+    /**
+     * Returns the deadline for recovering from the scenario that just ended, leaving time for the full-cluster stop.
+     */
     Duration waitsUntil(Duration now) {
         return Collections.min(List.of(now.plus(last != null && last.kills() ? RESTART : CATCH_UP), limit(false)));
     }
 
-    /** When an aim must be over. The stop of all nodes keeps its room, even if a busy machine has slowed the others down. */
+    /**
+     * Returns the deadline for a scenario to end. Reserves time for the full-cluster stop even if other scenarios ran
+     * late.
+     */
     private Duration limit(boolean stopsAll) {
         if (!wholeRound()) {
             return timeLimit.minus(quiet);
@@ -126,9 +132,9 @@ public final class Aiming {
     }
 
     /**
-     * The faults of the next aim that there is time for; none when the run is too near its end.
+     * Returns the faults of the next scenario that fits into the remaining time, or an empty plan if none does.
      *
-     * @param clock the time since the start of the run
+     * @param clock supplies the time since the start of the run
      */
     Plan next(Supplier<Duration> clock, Seen seen) {
         if (last != null && !repeated && rounds <= COUNTED_ROUNDS && seen.nearMissSince(lastBegun)) {
@@ -163,9 +169,10 @@ public final class Aiming {
         aims.sort(Comparator.comparing((Aim aim) -> !missing.contains(aim.coverage()))
                 .thenComparing(aim -> !(aim.slow() && rounds == 2))
                 .thenComparing(Aim::stopsAll)
-                // A short run has time for few aims, and this one finds most.
+                // A short run fits only a few scenarios, so start with the one that finds the most bugs.
                 .thenComparing(aim -> aim != Aim.CUT_LEADER || wholeRound())
-                // A node may start slowly. A run that is too short for a round must not always go without the kill.
+                // Restarts can be slow, so kill the leader late, except in short runs, which would then never reach the
+                // kill.
                 .thenComparing(aim -> aim == Aim.KILLED_LEADER && wholeRound()));
         aims.stream()
                 .filter(aim -> missing.contains(aim.coverage()) && !aim.slow())
@@ -175,7 +182,7 @@ public final class Aiming {
 
     private Plan plan(Aim aim, Duration now) {
         List<PlannedFault> planned = new ArrayList<>();
-        // With the same seed, faults that hit a follower hit the same one.
+        // All steps share a seed, so that those that target a follower choose the same one.
         long seed = random.nextLong();
         for (Aim.Step step : possible.getOrDefault(aim, List.of())) {
             planned.add(new PlannedFault(

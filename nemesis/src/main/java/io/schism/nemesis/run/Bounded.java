@@ -11,24 +11,25 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Calls a port with a time limit, on a thread of its own: a port that hangs must not keep other faults from being healed. */
+/** Calls a port on a separate thread with a timeout, so that a hung call cannot keep other faults from being healed. */
 final class Bounded {
     private Bounded() {}
 
     /**
-     * Calls and waits.
+     * Runs the call and waits for its result.
      *
-     * @param late gets an answer that comes after the limit, on the thread of the call
-     * @throws FaultException when it failed or did not answer in time
+     * @param late receives a result that arrives after the timeout, on the call's thread
+     * @throws FaultException if the call failed or timed out
      */
     static <T> T call(String what, Duration limit, Supplier<T> work, Consumer<T> late) {
         return call(what, limit, work, late, () -> {});
     }
 
     /**
-     * Calls and waits. {@code ended} runs when the call has really ended, which may be long after it was given up.
+     * Runs the call and waits for its result, with a callback for when it actually finishes, which may be long after
+     * the timeout.
      *
-     * @param ended runs last, on the thread of the call, after {@code late}
+     * @param ended runs last on the call's thread, after {@code late}
      */
     static <T> T call(String what, Duration limit, Supplier<T> work, Consumer<T> late, Runnable ended) {
         CompletableFuture<T> answer = new CompletableFuture<>();
@@ -40,17 +41,16 @@ final class Bounded {
             return answered(what, answer);
         } catch (TimeoutException e) {
             return given(
-                    what,
-                    answer,
-                    thread,
-                    new FaultException(what + " did not end within " + limit.toMillis() + " ms", e));
+                    what, answer, thread, new FaultException(what + " timed out after " + limit.toMillis() + " ms", e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return given(what, answer, thread, new FaultException(what + " was interrupted", e));
         }
     }
 
-    /** Gives the call up, unless its answer comes in the same moment: throwing it away would leave a fault that nobody heals. */
+    /**
+     * Abandons the call unless it has just completed. Discarding that result would leave a fault that is never healed.
+     */
     private static <T> T given(String what, CompletableFuture<T> answer, Thread thread, FaultException up) {
         if (answer.completeExceptionally(up)) {
             thread.interrupt();
@@ -64,13 +64,11 @@ final class Bounded {
             return answer.join();
         } catch (CompletionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
-            throw cause instanceof FaultException known
-                    ? known
-                    : new FaultException(what + " broke down: " + cause, cause);
+            throw cause instanceof FaultException known ? known : new FaultException(what + " failed: " + cause, cause);
         }
     }
 
-    /** Whatever a port throws, even an Error, becomes the answer, so that other faults are still healed. */
+    /** Reports any exception or error through the future, so that other faults are still healed. */
     private static <T> void run(Supplier<T> work, CompletableFuture<T> answer, Consumer<T> late, Runnable ended) {
         try {
             T result = work.get();
@@ -78,13 +76,13 @@ final class Bounded {
                 late.accept(result);
             }
         } catch (RuntimeException | Error e) {
-            answer.completeExceptionally(e); // does nothing when it comes late: the call has failed already
+            answer.completeExceptionally(e); // no effect if the call has already timed out
         } finally {
             ended.run();
         }
     }
 
-    // When no thread can be created, healing without a time limit is better than none.
+    // If no thread can be created, run on the current one: healing without a timeout is better than not healing.
     @SuppressWarnings("DoNotCall")
     private static void start(Thread thread) {
         try {

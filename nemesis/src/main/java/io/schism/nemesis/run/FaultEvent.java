@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Something that happened to a planned fault: a line of {@code faults.jsonl}. Immutable.
+ * An event in the life cycle of a planned fault, stored as one line of {@code faults.jsonl}. Immutable.
  *
- * @param planned what the plan says about it
- * @param time nanoseconds since the start of the run; of {@link Begun} when the effect was in force, of {@link Healed} when it was
- *     gone, of a {@link Problem.Kind#HALF_DONE} when the injection began
- * @param name what it does and to whom; the label of the planned fault while nobody has been drawn
- * @param targets the nodes hit
- * @param what what happened
+ * @param planned the plan entry
+ * @param time nanoseconds since the start of the run: when the effect began for {@link Begun}, when it ended for
+ *     {@link Healed}, and when the injection started for {@link Problem.Kind#HALF_DONE}
+ * @param name the fault's display name, or its label if no targets have been chosen yet
+ * @param targets the targeted nodes
+ * @param what the event's type and details
  */
 @JsonPropertyOrder({"id", "event", "time", "planned"})
 public record FaultEvent(
@@ -39,25 +39,25 @@ public record FaultEvent(
         targets = List.copyOf(targets);
     }
 
-    /** The number of the fault in its plan. Lines begin with it and the event, which scripts search for. */
+    /** Returns the fault's number in its plan. Lines start with the ID and the event, which scripts rely on. */
     @JsonProperty
     public int id() {
         return planned.id();
     }
 
-    /** What happened in one word: {@code begun}. */
+    /** Returns the event type, such as {@code begun}. */
     @JsonProperty
     public String event() {
         return what.event();
     }
 
-    /** What can happen to a planned fault. */
+    /** The type-specific part of an event. */
     public sealed interface What permits Planned, Skipped, Begun, Evidence, Healed, Problem {
         /** Returns the stable id of the event. */
         String event();
     }
 
-    /** It is in the plan; comes once for every fault, before the run begins, or when it is aimed. */
+    /** The fault was planned. Emitted once per fault, before the run or, for targeted faults, when it is scheduled. */
     public record Planned(
             Duration at,
             Duration hold,
@@ -74,7 +74,7 @@ public record FaultEvent(
         }
     }
 
-    /** It was left out: there was nobody left to hit without taking the quorum, or the run ended first. */
+    /** The fault was skipped, for example because it would have broken the quorum or the run ended first. */
     public record Skipped(@JsonProperty("reason") String why) implements What {
         @Override
         public String event() {
@@ -83,13 +83,13 @@ public record FaultEvent(
     }
 
     /**
-     * It is in force.
+     * The fault became active.
      *
-     * @param latency from the decision to the effect
-     * @param late how long after its planned time it was decided
-     * @param before how things stood just before, values as JSON has them
-     * @param down the nodes that do nothing meanwhile
-     * @param cut the links on which nothing passes meanwhile
+     * @param latency the time from the start of the injection to its effect
+     * @param late how long after its planned time the injection started
+     * @param before the state just before the injection, as JSON-compatible values
+     * @param down the nodes that are out of service
+     * @param cut the links that drop all traffic
      */
     public record Begun(
             Duration latency,
@@ -116,14 +116,14 @@ public record FaultEvent(
                     impact.cut().stream().sorted().toList());
         }
 
-        /** The latency in milliseconds, for people who read the file. */
+        /** Returns the latency in milliseconds, to make the file easier to read. */
         @JsonProperty
         public double millis() {
             return latency.toNanos() / 1e6;
         }
     }
 
-    /** It was measured; {@code measures} are the numbers behind the sentence. */
+    /** The fault's effect was measured. {@code measures} holds the values that the message describes. */
     public record Evidence(
             @JsonProperty("verified") boolean happened,
             @JsonProperty("message") String sentence,
@@ -140,10 +140,10 @@ public record FaultEvent(
     }
 
     /**
-     * It is gone.
+     * The fault was healed.
      *
-     * @param latency from the decision to the end of the effect
-     * @param attempts how often healing was tried
+     * @param latency the time from the start of healing to the end of the effect
+     * @param attempts the number of healing attempts
      */
     public record Healed(Duration latency, int attempts) implements What {
         @Override
@@ -151,7 +151,7 @@ public record FaultEvent(
             return "healed";
         }
 
-        /** The latency in milliseconds, for people who read the file. */
+        /** Returns the latency in milliseconds, to make the file easier to read. */
         @JsonProperty
         public double millis() {
             return latency.toNanos() / 1e6;

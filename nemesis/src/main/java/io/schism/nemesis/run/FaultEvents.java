@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Stamps what happens, tells the listener one event at a time, and adds it up. Safe for several threads. */
+/** Timestamps fault events, delivers them to the listener one at a time, and builds the summary. Thread-safe. */
 final class FaultEvents {
     private final LongSupplier clock;
     private final Consumer<FaultEvent> listener;
@@ -35,17 +35,17 @@ final class FaultEvents {
         this.listener = listener;
     }
 
-    /** Nanoseconds since the start of the run. */
+    /** Returns the nanoseconds since the start of the run. */
     long now() {
         return clock.getAsLong();
     }
 
-    /** Something happened now. */
+    /** Records an event at the current time. */
     synchronized void event(PlannedFault fault, String name, List<Node> targets, What what) {
         tell(new FaultEvent(fault, now(), name, targets, what));
     }
 
-    /** Its effect was in force at this time. */
+    /** Records that a fault became active at the given time. */
     synchronized void begun(PlannedFault fault, long time, String name, List<Node> targets, Begun begun) {
         latencies.computeIfAbsent(fault.fault(), family -> new ArrayList<>()).add(begun.latency());
         tell(new FaultEvent(fault, time, name, targets, begun));
@@ -56,7 +56,7 @@ final class FaultEvents {
         happened.add(fault.fault());
     }
 
-    /** It was in force, and no measurement showed an effect. */
+    /** Records that an injected fault showed no measurable effect. */
     synchronized void unproved(PlannedFault fault, String name, String why) {
         missed.add(new Missed(fault.fault(), name, true, why));
     }
@@ -66,7 +66,7 @@ final class FaultEvents {
         event(fault, name, targets, new Skipped(why));
     }
 
-    /** It was in force beyond doubt, and the system gave it nothing to disturb. */
+    /** Records that a fault was certainly active but had no activity to affect. */
     synchronized void idle(PlannedFault fault, String name, String why) {
         unproved(fault, name, why);
         happened.add(fault.fault());
@@ -78,14 +78,18 @@ final class FaultEvents {
         event(fault, name, targets, problem);
     }
 
-    /** It destroyed data from this time on and broke off. That explains whatever else went wrong, so it comes first. */
+    /**
+     * Records an injection that failed after it began destroying data. Listed first, because it may explain all other
+     * problems.
+     */
     synchronized void halfDone(PlannedFault fault, long since, String name, List<Node> targets, String why) {
-        Problem problem = new Problem(fault.id(), Problem.Kind.HALF_DONE, name + " broke off half-way: " + why);
+        Problem problem =
+                new Problem(fault.id(), Problem.Kind.HALF_DONE, name + " was only partially injected: " + why);
         problems.add(0, problem);
         tell(new FaultEvent(fault, since, name, targets, problem));
     }
 
-    /** Something wrong with the nemesis itself rather than with one fault. */
+    /** Records a failure of the nemesis itself. */
     synchronized void broken(String sentence) {
         problems.add(new Problem(0, Problem.Kind.DIED, sentence));
     }
@@ -111,8 +115,7 @@ final class FaultEvents {
         try {
             listener.accept(event);
         } catch (RuntimeException e) {
-            // The listener writes files. A full disk must not keep a fault from being healed, but the run is not valid
-            // then.
+            // The listener writes files. A full disk must not prevent healing, but the run can no longer be valid.
             problems.add(new Problem(
                     event.planned().id(),
                     Problem.Kind.DIED,

@@ -26,9 +26,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One planned fault from its choice of victims to its healing, on a thread of its own. */
+/** Runs one planned fault on its own thread, from choosing the targets to healing. */
 final class FaultRun implements Runnable {
-    /** How often victims are drawn anew when they would cost the quorum, or are down already. */
+    /** Maximum number of attempts to choose targets that are not already down and do not break the quorum. */
     private static final int DRAWS = 20;
 
     private static final Duration BETWEEN_PROOFS = Duration.ofMillis(200);
@@ -46,9 +46,14 @@ final class FaultRun implements Runnable {
     private volatile String name;
     private volatile List<Node> victims = List.of();
     private volatile boolean unhealed;
-    /** At zero while no thread injects. An injection that was given up may still go on, and is undone when it takes effect. */
+    /**
+     * Zero while no injection is running. An injection that timed out may continue, and is healed if it takes effect.
+     */
     private volatile CountDownLatch injecting = new CountDownLatch(0);
-    /** How many measurements have failed in a row. That says nothing about the fault: another one may be busy with the node. */
+    /**
+     * The number of consecutive measurement errors. An error is inconclusive, because another fault may hold the node's
+     * lock.
+     */
     private int unanswered;
 
     FaultRun(
@@ -76,12 +81,12 @@ final class FaultRun implements Runnable {
         } catch (NotNowException e) {
             skip(String.valueOf(e.getMessage()));
         } catch (HalfDoneException e) {
-            unhealed = true; // and told already
+            unhealed = true; // already reported
         } catch (FaultException e) {
             problem(Problem.Kind.NOT_INJECTED, e.getMessage());
         } finally {
             awaitInjection();
-            // A fault that could not be healed still counts when later ones ask for room.
+            // An unhealed fault stays registered, so that later faults account for its impact.
             if (!unhealed) {
                 inForce.leave(planned.id());
             }
@@ -97,7 +102,7 @@ final class FaultRun implements Runnable {
                 return Optional.empty();
             }
             Fault fault = Bounded.call(
-                    "choosing whom " + planned.label() + " hits",
+                    "choosing targets for " + planned.label(),
                     options.injectLimit(),
                     () -> variant.create(planned, controls, random),
                     tooLate -> {});
@@ -130,7 +135,7 @@ final class FaultRun implements Runnable {
         }
     }
 
-    /** One that breaks off half-way is told here, because the call may have been given up before. */
+    /** Injects the fault. Reports a partial injection here, because the caller may already have timed out. */
     private Healing injected(Fault fault, long decided) {
         try {
             return fault.inject();
@@ -147,14 +152,18 @@ final class FaultRun implements Runnable {
         events.begun(planned, effect, name, victims, begun);
     }
 
-    /** The state just before, for the record: a fault on a node that is already down means something else. */
+    /**
+     * Captures the state just before the injection for the fault log, which shows whether a target was already down.
+     */
     private Map<String, Object> before(Fault fault) {
         Map<String, Object> states = new LinkedHashMap<>();
         try {
-            states.putAll(Bounded.call("looking before " + name, options.proveLimit(), this::states, tooLate -> {}));
-            states.putAll(Bounded.call("looking before " + name, options.proveLimit(), fault::before, tooLate -> {}));
+            states.putAll(Bounded.call(
+                    "reading the state before " + name, options.proveLimit(), this::states, tooLate -> {}));
+            states.putAll(Bounded.call(
+                    "reading the state before " + name, options.proveLimit(), fault::before, tooLate -> {}));
         } catch (FaultException e) {
-            states.put("unseen", String.valueOf(e.getMessage())); // the fault is injected all the same
+            states.put("unseen", String.valueOf(e.getMessage())); // inject the fault anyway
         }
         return states;
     }
@@ -174,7 +183,7 @@ final class FaultRun implements Runnable {
         Proof proof = prove(healing);
         Proof told = null;
         while (true) {
-            // What others have stopped cannot show what this one does, so that time does not count.
+            // Extend the verification deadline while another fault masks this one.
             long now = System.nanoTime();
             if (inForce.hide(planned.id())) {
                 patience += now - looked;
@@ -184,9 +193,8 @@ final class FaultRun implements Runnable {
                 evidence(proof);
                 told = proof;
             }
-            // Once proved, it is measured again only at the end; and again if it does not show there: a clock that
-            // strobes
-            // is right half of the time.
+            // Once verified, measure again only at the end of the hold. Retry if that fails, because a strobing clock
+            // is correct half of the time.
             long left = (proof.happened() || proof.idle() ? end : patience) - System.nanoTime();
             long nap = proof.happened() ? left : Math.min(left, BETWEEN_PROOFS.toNanos());
             boolean askedEnough = unanswered == 0 || unanswered > FURTHER_QUESTIONS;
@@ -198,7 +206,7 @@ final class FaultRun implements Runnable {
         judge(proof, told);
     }
 
-    /** Decides, just before it is healed, whether the fault happened. */
+    /** Records the final verification result, just before healing. */
     private void judge(Proof last, @Nullable Proof told) {
         if (!last.equals(told)) {
             evidence(last);
@@ -208,16 +216,16 @@ final class FaultRun implements Runnable {
         } else if (told == null && last.idle()) {
             events.idle(planned, name, last.sentence());
         } else if (told == null) {
-            // It had nothing to do, or the run ended first. Whoever asked for it has to be told that it did not happen.
-            events.unproved(planned, name, "it showed no effect: " + last.sentence());
+            // The fault had nothing to affect, or the run ended first. Report that it did not happen.
+            events.unproved(planned, name, "no measurable effect: " + last.sentence());
         } else {
-            problem(Problem.Kind.NOT_PROVED, name + " did not last until it was healed: " + last.sentence());
+            problem(Problem.Kind.NOT_PROVED, name + " ended before it was healed: " + last.sentence());
         }
     }
 
     private Proof prove(Healing healing) {
         try {
-            Proof proof = Bounded.call("measuring " + name, options.proveLimit(), healing::prove, tooLate -> {});
+            Proof proof = Bounded.call("verifying " + name, options.proveLimit(), healing::prove, tooLate -> {});
             unanswered = 0;
             return proof;
         } catch (FaultException e) {
@@ -234,7 +242,7 @@ final class FaultRun implements Runnable {
         long decided = events.now();
         long giveUp = System.nanoTime() + options.healPatience().toNanos();
         for (int attempt = 1; ; attempt++) {
-            // An interrupt asks this thread to end, and it ends by healing.
+            // An interrupt asks this thread to stop, but it must heal the fault first.
             boolean interrupted = Thread.interrupted();
             try {
                 Bounded.call("healing " + name, options.healLimit(), () -> closed(healing), tooLate -> {});
@@ -259,9 +267,9 @@ final class FaultRun implements Runnable {
     }
 
     /**
-     * Waits, even when interrupted, until an injection that was given up has failed, or took effect and is healed. Until then it counts as in
-     * force, so that faults beside it leave a quorum and a majority with sound data. If it hangs for ever, so does this thread; stopping the
-     * nemesis has a time limit.
+     * Waits uninterruptibly until a timed-out injection has either failed, or taken effect and been healed. Until then
+     * it counts as active, so that other faults preserve a quorum and a majority with intact data. If the injection
+     * hangs forever, so does this thread; stopping the nemesis has its own timeout.
      */
     private void awaitInjection() {
         boolean interrupted = false;
@@ -271,7 +279,7 @@ final class FaultRun implements Runnable {
                     break;
                 }
                 if (controls.cluster().lost().isPresent()) {
-                    unhealed = true; // nobody knows what it did
+                    unhealed = true; // the injection's effect is unknown
                     break;
                 }
             } catch (InterruptedException e) {
@@ -283,7 +291,7 @@ final class FaultRun implements Runnable {
         }
     }
 
-    /** Heals an injection that was given up and took effect later, on its own thread.  */
+    /** Heals an injection that took effect after its timeout. Runs on the injection's thread. */
     private void healLate(Fault fault, Healing healing, long decided) {
         try {
             begun(fault, decided, Map.of());

@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What the faults in force, and those about to be, take from the cluster together. Safe for several threads. */
+/** Tracks the combined impact of the faults that are active or being injected. Thread-safe. */
 final class FaultsInForce {
     private final Map<Integer, Impact> impacts = new LinkedHashMap<>();
 
-    /** How a fault gets on with those in force. */
+    /** Whether a fault may be injected alongside the active faults. */
     enum Room {
-        FREE("there was room"),
-        MASKED("other faults stop all that it would hit, or are about to, so it might show no effect"),
-        NO_QUORUM("with the faults in force it would take the quorum away, and the plan forbids that"),
-        NO_DATA("with the faults in force it would leave no majority whose data can be trusted");
+        FREE("no active fault conflicts with it"),
+        MASKED("other faults already stop its targets or cut its links, which would mask its effect"),
+        NO_QUORUM("together with the active faults it would break the quorum, which the plan forbids"),
+        NO_DATA("together with the active faults it would leave no majority with intact data");
 
         private final String why;
 
@@ -32,7 +32,7 @@ final class FaultsInForce {
         }
     }
 
-    /** Enters a fault if there is room for it; otherwise nothing changes. */
+    /** Registers the fault if it is compatible with the active faults, and returns the decision. */
     synchronized Room enter(int id, Impact impact, List<Node> nodes, boolean keepQuorum) {
         Set<Node> down = new HashSet<>();
         Set<Link> cut = new HashSet<>();
@@ -57,7 +57,7 @@ final class FaultsInForce {
         return Room.FREE;
     }
 
-    /** Whether the other faults in force keep this one from showing an effect. */
+    /** Returns whether the other active faults mask this fault's effect. */
     synchronized boolean hide(int id) {
         Impact impact = impacts.get(id);
         Set<Node> down = new HashSet<>();
@@ -71,7 +71,7 @@ final class FaultsInForce {
         return impact != null && hidden(impact, down, cut);
     }
 
-    /** Whether all nodes that it hits are down, or nothing passes anyway on the links that it cuts. */
+    /** Returns whether all of the fault's targets are down, or all links that it cuts already carry no traffic. */
     private static boolean hidden(Impact impact, Set<Node> down, Set<Link> cut) {
         boolean silent = !impact.cut().isEmpty()
                 && impact.cut().stream()

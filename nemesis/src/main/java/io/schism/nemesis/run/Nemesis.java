@@ -17,15 +17,16 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Carries a plan out beside the workload. Every fault has a thread of its own, so that faults overlap and a slow one delays no other; a
- * call into a port that hangs is given up after its time limit. When one of these threads dies, all faults are healed.
+ * Executes a fault plan alongside the workload. Each fault runs on its own thread, so faults can overlap and a slow one
+ * does not delay the others. Calls into ports have timeouts. If a nemesis thread dies, all faults are healed.
  *
- * <p>Made for one run: {@link #start} once, {@link #stop} or {@link #close} any number of times, from any thread.
+ * <p>Each instance serves one run. Call {@link #start} once; {@link #stop} and {@link #close} are idempotent and
+ * thread-safe.
  */
 public final class Nemesis implements AutoCloseable {
     static final String ENDED_FIRST = "the run ended first";
 
-    /** Time for clients to come back, so that the next fault meets a cluster at work. */
+    /** Time for clients to reconnect, so that the next scenario hits a cluster under load. */
     private static final Duration BETWEEN_AIMS = Duration.ofMillis(700);
 
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);
@@ -39,10 +40,10 @@ public final class Nemesis implements AutoCloseable {
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
     /**
-     * A nemesis that has not started.
+     * Creates a nemesis without starting it.
      *
-     * @param clock nanoseconds since the start of the run, the one that stamps the history
-     * @param listener gets every event, one at a time, on the nemesis' threads; if it throws, the summary is not sound
+     * @param clock nanoseconds since the start of the run, from the clock that timestamps the history
+     * @param listener receives every event, one at a time, on nemesis threads; an exception is recorded as a problem
      */
     public Nemesis(
             FaultCatalog catalog,
@@ -57,9 +58,10 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Starts to carry out the plan and returns at once.
+     * Starts executing the plan in the background.
      *
-     * @throws IllegalArgumentException when the plan has a fault that is not known or cannot be had here; nothing was done then
+     * @throws IllegalArgumentException if the plan has an unknown or unsupported fault; nothing is injected in that
+     *     case
      */
     public void start(Plan plan) {
         catalog.check(plan, controls);
@@ -69,8 +71,9 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Starts to carry out one aim after the other and returns at once. Each begins when the one before is healed and the cluster has recovered, or has had its time for that. Its
-     * faults are told as planned then, so the events are a plan that can be repeated.
+     * Starts running fault scenarios in the background. Each starts once the previous one is healed and the cluster has
+     * recovered or the recovery deadline has passed. Faults are logged as planned when they are scheduled, so the event
+     * log is a replayable plan.
      */
     public void start(Aiming aiming, Aiming.Seen seen) {
         refuseSecondStart();
@@ -92,7 +95,10 @@ public final class Nemesis implements AutoCloseable {
         });
     }
 
-    /** Each fault keeps its distance from the effect of the one before. Finding the leader can take long, and they would overtake each other. */
+    /**
+     * Dispatches each fault relative to when the previous one took effect. Finding the leader can be slow, which would
+     * otherwise reorder them.
+     */
     private void dispatchInOrder(Plan plan) {
         Duration late = Duration.ZERO;
         for (PlannedFault fault : plan.faults()) {
@@ -129,7 +135,7 @@ public final class Nemesis implements AutoCloseable {
 
     private void refuseSecondStart() {
         if (!threads.isEmpty()) {
-            throw new IllegalStateException("this nemesis was started before; make one for every run");
+            throw new IllegalStateException("this nemesis has already been started; create one per run");
         }
     }
 
@@ -138,15 +144,15 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Waits until the whole plan is carried out and healed.
+     * Waits until all planned faults have been injected and healed.
      *
-     * @return whether that was so within the limit
+     * @return false on timeout
      */
     public boolean await(Duration limit) {
         long deadline = System.nanoTime() + limit.toNanos();
         boolean interrupted = false;
         for (int i = 0; i < threads.size(); i++) {
-            // The first is the dispatcher: once it has ended, no thread is added.
+            // Thread 0 is the dispatcher; no threads are added after it ends.
             interrupted |= joined(threads.get(i), deadline);
         }
         if (interrupted) {
@@ -156,8 +162,8 @@ public final class Nemesis implements AutoCloseable {
     }
 
     /**
-     * Injects nothing more and heals all faults, also those whose injection was given up and took effect late. Returns when that is done, or
-     * when its time limit has passed; then the summary is not sound.
+     * Stops injecting and heals all faults, including injections that took effect after their timeout. Blocks until
+     * done. A timeout is recorded as a problem in the summary.
      */
     public void stop() {
         stopping.countDown();
@@ -166,17 +172,17 @@ public final class Nemesis implements AutoCloseable {
             threads.stream()
                     .filter(Thread::isAlive)
                     .forEach(thread ->
-                            events.broken(thread.getName() + " did not end within " + limit.toSeconds() + " s"));
+                            events.broken(thread.getName() + " did not stop within " + limit.toSeconds() + " s"));
         }
     }
 
-    /** As {@link #stop}. */
+    /** Calls {@link #stop}. */
     @Override
     public void close() {
         stop();
     }
 
-    /** What has been done so far. */
+    /** Returns a summary of the faults so far. */
     public NemesisSummary summary() {
         return events.summary();
     }
@@ -219,7 +225,7 @@ public final class Nemesis implements AutoCloseable {
         thread.start();
     }
 
-    /** Waits for a thread, even when interrupted: that must not end the healing early. */
+    /** Joins a thread uninterruptibly, so that an interrupt cannot cut healing short. Returns whether one occurred. */
     private static boolean joined(Thread thread, long deadline) {
         boolean interrupted = false;
         long left = deadline - System.nanoTime();

@@ -3,14 +3,15 @@ package io.schism.nemesis.run;
 import java.time.Duration;
 
 /**
- * How patient the nemesis is. Defaults: 30 s to inject, 5 s to measure, 30 s for one attempt at healing, a minute for all attempts, and 10 s
- * more for a fault that shows no effect yet: on a busy machine its node may still be starting. Immutable.
+ * The timeouts of the nemesis. The defaults are 30 s to inject, 5 s to verify, 30 s per healing attempt, 60 s for all
+ * attempts, and a 10 s grace period for a fault that shows no effect yet, because its node may still be starting on a
+ * busy machine. Immutable.
  *
- * @param injectLimit how long choosing whom to hit, and injecting, may take each, beside what the fault itself waits for
- * @param proveLimit how long one measurement may take
- * @param healLimit how long one attempt at healing may take
- * @param healPatience for how long healing is tried again; some faults need a quorum to heal and must wait for others to end
- * @param proofPatience how much longer than planned a fault is held that shows no effect yet
+ * @param injectLimit the timeout for choosing targets and, separately, for injecting; a fault may extend the latter
+ * @param proveLimit the timeout for one measurement
+ * @param healLimit the timeout for one healing attempt
+ * @param healPatience how long to retry healing; some faults need a quorum and must wait for other faults to end
+ * @param proofPatience how long to extend the hold of a fault that shows no effect yet
  */
 public record NemesisOptions(
         Duration injectLimit, Duration proveLimit, Duration healLimit, Duration healPatience, Duration proofPatience) {
@@ -23,7 +24,7 @@ public record NemesisOptions(
                 Duration.ofSeconds(10));
     }
 
-    /** The longest that a fault in force may take until it is healed, once it is told to end. */
+    /** Returns the maximum time from a stop request until an active fault is healed. */
     Duration end() {
         return injectLimit.plus(proveLimit.multipliedBy(2)).plus(healPatience).plus(healLimit.multipliedBy(2));
     }

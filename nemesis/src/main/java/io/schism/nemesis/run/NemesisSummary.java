@@ -1,5 +1,6 @@
 package io.schism.nemesis.run;
 
+import io.schism.nemesis.Plurals;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -12,16 +13,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the nemesis did. Immutable.
+ * A summary of the faults of one run. Immutable.
  *
- * @param planned how many faults the plan had
- * @param begun how many were in force
- * @param proved how many of them were measured to have happened
- * @param healed how many of them were undone
- * @param missed those that did not happen although nothing went wrong, in the order in which that was clear
- * @param happened the families of those that were measured to have happened, or were in force beyond doubt and had nothing to disturb
- * @param problems what went wrong
- * @param latencies from the decision to the effect, of every fault begun, by family
+ * @param planned the number of planned faults
+ * @param begun the number of injected faults
+ * @param proved the number of injected faults that were verified
+ * @param healed the number of injected faults that were healed
+ * @param missed the faults that were skipped or had no measurable effect, in the order in which that was determined
+ * @param happened the families with a fault that was verified, or was certainly active but had nothing to affect
+ * @param problems the errors that occurred
+ * @param latencies the injection latency of every injected fault, by family
  */
 public record NemesisSummary(
         int planned,
@@ -33,12 +34,12 @@ public record NemesisSummary(
         List<Problem> problems,
         Map<String, List<Duration>> latencies) {
     /**
-     * A fault that did not happen.
+     * A fault that was skipped or had no measurable effect.
      *
-     * @param family {@code kill}
-     * @param name {@code kill@one}, or what it did and to whom
-     * @param begun whether it was injected and no measurement showed an effect; otherwise it was left out
-     * @param why the reason, in words
+     * @param family the family, such as {@code kill}
+     * @param name the label, such as {@code kill@one}, or the display name once targets were chosen
+     * @param begun true if the fault was injected without a measurable effect, false if it was skipped
+     * @param why the reason
      */
     public record Missed(String family, String name, boolean begun, String why) {}
 
@@ -53,24 +54,24 @@ public record NemesisSummary(
     }
 
     /**
-     * Whether nothing went wrong; otherwise the run cannot be {@code valid}. A fault that was left out or showed no effect did not happen, which
-     * spoils nothing.
+     * Returns whether there were no problems, which a {@code valid} verdict requires. Skipped and unverified faults are
+     * not problems.
      */
     public boolean sound() {
         return problems.isEmpty();
     }
 
-    /** How many were left out. */
+    /** Returns the number of skipped faults. */
     public long skipped() {
         return missed.stream().filter(fault -> !fault.begun()).count();
     }
 
-    /** How many were injected and showed no effect. */
+    /** Returns the number of injected faults without a measurable effect. */
     public long unproved() {
         return missed.stream().filter(Missed::begun).count();
     }
 
-    /** Why no fault of this family happened: the reason of the first one; empty when one did, or when none was planned. */
+    /** Returns why the family's first fault was missed. Empty if any of its faults happened or none was planned. */
     public Optional<String> whyNone(String family) {
         return happened.contains(family)
                 ? Optional.empty()
@@ -80,7 +81,7 @@ public record NemesisSummary(
                         .map(Missed::why);
     }
 
-    /** What was left out, one sentence a reason: {@code "kill@one, pause@all: the run ended first"}. */
+    /** Describes the skipped faults, one line per reason: {@code "kill@one, pause@all: the run ended first"}. */
     public List<String> leftOutInWords() {
         Map<String, Set<String>> byReason = new LinkedHashMap<>();
         missed.stream()
@@ -92,32 +93,35 @@ public record NemesisSummary(
                 .toList();
     }
 
-    /** The median latency of a family in milliseconds, or NaN when none was in force. */
+    /** Returns a family's median injection latency in milliseconds, or NaN if none of its faults was injected. */
     public double medianMillis(String family) {
         List<Duration> times = latencies.getOrDefault(family, List.of());
         return times.isEmpty() ? Double.NaN : times.get((times.size() - 1) / 2).toNanos() / 1e6;
     }
 
-    /** The longest latency of a family in milliseconds, or NaN when none was in force. */
+    /** Returns a family's maximum injection latency in milliseconds, or NaN if none of its faults was injected. */
     public double slowestMillis(String family) {
         List<Duration> times = latencies.getOrDefault(family, List.of());
         return times.isEmpty() ? Double.NaN : times.get(times.size() - 1).toNanos() / 1e6;
     }
 
-    /** How long decisions took to take effect: {@code "partition 12 ms (31 at most), pause 40 ms (44 at most)"}; empty without faults. */
+    /**
+     * Describes the injection latencies: {@code "partition 12 ms (max 31 ms), pause 40 ms (max 44 ms)"}. Empty if there
+     * are none.
+     */
     public String latencySentence() {
         return latencies.keySet().stream()
                 .sorted()
                 .map(family -> String.format(
-                        Locale.ROOT, "%s %.0f ms (%.0f at most)", family, medianMillis(family), slowestMillis(family)))
+                        Locale.ROOT, "%s %.0f ms (max %.0f ms)", family, medianMillis(family), slowestMillis(family)))
                 .collect(Collectors.joining(", "));
     }
 
-    /** One line for people; what went wrong comes first. */
+    /** Returns a one-line summary that starts with the first problem, if any. */
     public String sentence() {
         String what = String.format(
                 Locale.ROOT,
-                "%d %s: %d in force, %d proved, %d healed, %d left out",
+                "%d %s: %d injected, %d verified, %d healed, %d skipped",
                 planned,
                 planned == 1 ? "fault" : "faults",
                 begun,
@@ -128,12 +132,12 @@ public record NemesisSummary(
             what += ", " + unproved() + " without a measurable effect";
         }
         if (!latencies.isEmpty()) {
-            what += "; from decision to effect, at the median: " + latencySentence();
+            what += "; median injection latency: " + latencySentence();
         }
         if (problems.isEmpty()) {
             return what;
         }
-        String more = problems.size() == 1 ? "" : " (and " + (problems.size() - 1) + " more problems)";
+        String more = problems.size() == 1 ? "" : " (and " + Plurals.count(problems.size() - 1, "more problem") + ")";
         return problems.get(0).sentence() + more + "; " + what;
     }
 }

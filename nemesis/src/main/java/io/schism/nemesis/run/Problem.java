@@ -5,11 +5,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Something that went wrong; the run is not valid then.
+ * A nemesis error, which prevents a valid verdict.
  *
- * @param fault number of the planned fault, 0 when it is about the nemesis itself
- * @param kind what went wrong
- * @param sentence what, in words
+ * @param fault the ID of the planned fault, or 0 for the nemesis itself
+ * @param kind the type of error
+ * @param sentence the error message
  */
 public record Problem(
         @JsonIgnore int fault,
@@ -20,17 +20,17 @@ public record Problem(
         return "problem";
     }
 
-    /** What can go wrong. */
+    /** The type of error. */
     public enum Kind {
-        /** It could not be injected. */
+        /** The fault could not be injected. */
         NOT_INJECTED("not-injected"),
-        /** It broke off after it had begun to destroy data that the system needs; what the system did from then on does not count. */
+        /** The injection failed after it began destroying data. Later behavior does not count against the system. */
         HALF_DONE("partially-injected"),
-        /** It was in force at first and not any more when it was to be healed. */
+        /** The fault was verified at first, but was no longer in effect when it was due to be healed. */
         NOT_PROVED("not-verified"),
-        /** It could not be undone. */
+        /** The fault could not be healed. */
         NOT_HEALED("not-healed"),
-        /** The thread that carried it out, or the nemesis itself, broke down. */
+        /** The fault's thread or the nemesis itself failed. */
         DIED("died");
 
         private final String id;

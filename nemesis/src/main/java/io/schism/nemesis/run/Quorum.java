@@ -5,11 +5,11 @@ import io.schism.nemesis.target.Node;
 import java.util.List;
 import java.util.Set;
 
-/** Whether a cluster can still decide anything. */
+/** Determines whether a cluster still has a quorum. */
 final class Quorum {
     private Quorum() {}
 
-    /** Whether some node is up that, with those it can talk to in both directions, makes a majority. */
+    /** Returns whether some running node has two-way links to enough running nodes to form a majority. */
     static boolean left(List<Node> nodes, Set<Node> down, Set<Link> cut) {
         int majority = nodes.size() / 2 + 1;
         return nodes.stream()

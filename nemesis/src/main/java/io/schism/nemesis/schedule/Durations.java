@@ -6,15 +6,18 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as people write them: {@code 500ms}, {@code 1.5s}, {@code 1m30s}, {@code 2h}; negative ones, for clocks, too. */
+/**
+ * Parses and formats durations such as {@code 500ms}, {@code 1.5s}, {@code 1m30s} and {@code 2h}. Allows negative
+ * values, for clock offsets.
+ */
 public final class Durations {
-    /** For messages: how a duration may be written. */
+    /** Example durations for error messages. */
     public static final String EXAMPLES = "500ms, 1.5s or 1m30s";
 
-    /** The units, longest first, as the pattern has them. */
+    /** Nanoseconds per unit, in the order of the pattern's groups. */
     private static final long[] NANOS = {3_600_000_000_000L, 60_000_000_000L, 1_000_000_000, 1_000_000, 1_000, 1};
 
-    /** Each unit at most once, and at least one of them. */
+    /** Matches at least one unit, each at most once. */
     private static final Pattern WRITTEN =
             Pattern.compile("(-?)(?=.)" + part("h") + part("m") + part("s") + part("ms") + part("[uµμ]s") + part("ns"));
 
@@ -26,7 +29,7 @@ public final class Durations {
         return "(?:(\\d{1,12}(?:\\.\\d{1,9})?|\\.\\d{1,9})" + unit + ")?";
     }
 
-    /** Reads one; empty when the text is none, is no whole number of nanoseconds, or is more than 292 years. */
+    /** Parses a duration. Returns empty if it is malformed, has fractional nanoseconds or exceeds 292 years. */
     public static Optional<Duration> parse(String text) {
         Matcher matcher = WRITTEN.matcher(text);
         if (!matcher.matches()) {
@@ -46,7 +49,7 @@ public final class Durations {
         return Optional.of(matcher.group(1).isEmpty() ? duration : duration.negated());
     }
 
-    /** Writes one as a whole number of the longest unit from seconds down that fits, so that {@link #parse} reads the same. */
+    /** Formats a duration as an integer in the largest exact unit up to seconds. The inverse of {@link #parse}. */
     public static String written(Duration duration) {
         long nanos = duration.toNanos();
         if (nanos % 1_000_000_000 == 0) {
@@ -58,7 +61,7 @@ public final class Durations {
         return nanos % 1_000 == 0 ? nanos / 1_000 + "us" : nanos + "ns";
     }
 
-    /** Reads one; {@code what} goes into the message of the error. */
+    /** Parses a duration, using {@code what} to name the value in the error message. */
     static Duration parse(String what, String text) {
         return parse(text)
                 .orElseThrow(() -> new IllegalArgumentException(

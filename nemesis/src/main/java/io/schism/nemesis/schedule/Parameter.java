@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Something that a plan may set for a fault, or {@code --set} for a system. What is given is checked by it, and help and reference pages are
- * written from it. Immutable.
+ * A parameter of a planned fault, or a {@code --set} setting of a system. Validates values and supplies the text for
+ * help and reference pages. Immutable.
  *
  * <pre>{@code
  * static final Parameter<Duration> DELAY = Parameter.duration("delay", "50ms", "how much later packets arrive");
@@ -32,11 +32,11 @@ public final class Parameter<T> {
     private final Function<String, Optional<T>> reader;
 
     /**
-     * One of any kind.
+     * Creates a parameter with a custom parser.
      *
-     * @param usual the default, as a plan would write it; or, where the fault draws one, from what: {@code "drawn, 11ms to 288s"}
-     * @param range which values it takes, after "must be"
-     * @param reader empty for what is none of them
+     * @param usual the default as written in a plan, or the range of a random default: {@code "random, 11ms to 288s"}
+     * @param range a description of the valid values that completes "must be"
+     * @param reader the parser, which returns empty for invalid values
      */
     public Parameter(String name, String usual, String meaning, String range, Function<String, Optional<T>> reader) {
         this.name = Objects.requireNonNull(name, "name");
@@ -46,22 +46,22 @@ public final class Parameter<T> {
         this.reader = Objects.requireNonNull(reader, "reader");
     }
 
-    /** A time of 0 or more; {@code usual} is the default, as a plan would write it. */
+    /** Creates a non-negative duration parameter. {@code usual} is the default as written in a plan. */
     public static Parameter<Duration> duration(String name, String usual, String meaning) {
         return new Parameter<>(
                 name,
                 usual,
                 meaning,
-                "a time such as 500ms",
+                "a duration such as 500ms",
                 text -> Durations.parse(text).filter(time -> !time.isNegative()));
     }
 
-    /** A number; {@code usual} is the default, as a plan would write it. */
+    /** Creates a floating-point parameter. {@code usual} is the default as written in a plan. */
     public static Parameter<Double> number(String name, String usual, String meaning) {
         return new Parameter<>(name, usual, meaning, "a number", Parameter::parseNumber);
     }
 
-    /** A whole number from 1; {@code usual} is the default, as a plan would write it. */
+    /** Creates a positive integer parameter. {@code usual} is the default as written in a plan. */
     public static Parameter<Integer> count(String name, String usual, String meaning) {
         return new Parameter<>(
                 name,
@@ -73,7 +73,7 @@ public final class Parameter<T> {
                         .map(Double::intValue));
     }
 
-    /** One of these; {@code usual} is the default. */
+    /** Creates a parameter that accepts one of the given choices. {@code usual} is the default. */
     public static <T> Parameter<T> choice(
             String name, String usual, String meaning, List<T> choices, Function<T, String> word) {
         return new Parameter<>(
@@ -86,7 +86,10 @@ public final class Parameter<T> {
                         .findFirst());
     }
 
-    /** One constant of an enum, written as its {@code toString} in lower case with dashes: {@code AS_RELEASED} is {@code as-released}. */
+    /**
+     * Creates an enum parameter. Constants are written in lower case with dashes: {@code AS_RELEASED} is
+     * {@code as-released}.
+     */
     public static <E extends Enum<E>> Parameter<E> choice(String name, E usual, String meaning) {
         List<E> usualFirst = Stream.concat(
                         Stream.of(usual),
@@ -96,7 +99,10 @@ public final class Parameter<T> {
         return choice(name, word(usual), meaning, usualFirst, Parameter::word);
     }
 
-    /** Constants of an enum, separated by commas and written as for {@link #choice(String, Enum, String)}; {@code none} is the default. */
+    /**
+     * Creates a comma-separated set of enum constants, spelled as for {@link #choice(String, Enum, String)}. Defaults
+     * to {@code none}.
+     */
     public static <E extends Enum<E>> Parameter<Set<E>> some(String name, Class<E> type, String meaning) {
         Map<String, E> all = Arrays.stream(type.getEnumConstants())
                 .collect(Collectors.toMap(Parameter::word, each -> each, (one, other) -> one, LinkedHashMap::new));
@@ -113,12 +119,12 @@ public final class Parameter<T> {
         return constant.toString().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** {@code on} or {@code off}. */
+    /** Creates a parameter that is {@code on} or {@code off}. */
     public static Parameter<Boolean> onOff(String name, boolean usual, String meaning) {
         return choice(name, usual ? "on" : "off", meaning, List.of(usual, !usual), on -> on ? "on" : "off");
     }
 
-    /** A duration between two bounds, both allowed, in whole milliseconds. */
+    /** Creates a duration parameter in whole milliseconds, with inclusive bounds. */
     public static Parameter<Duration> duration(
             String name, String usual, Duration least, Duration most, String meaning) {
         return new Parameter<>(
@@ -132,7 +138,7 @@ public final class Parameter<T> {
                         .filter(given -> given.equals(Duration.ofMillis(given.toMillis()))));
     }
 
-    /** A whole number between two bounds, both allowed. */
+    /** Creates an integer parameter with inclusive bounds. */
     public static Parameter<Long> number(String name, long usual, long least, long most, String meaning) {
         return new Parameter<>(
                 name,
@@ -145,12 +151,14 @@ public final class Parameter<T> {
                         .filter(value -> value >= least && value <= most));
     }
 
-    /** Any text. */
+    /** Creates a parameter that accepts any text. */
     public static Parameter<String> text(String name, String usual, String meaning) {
         return new Parameter<>(name, usual, meaning, "any text", Optional::of);
     }
 
-    /** The same, but only values that pass; {@code allowed} says which those are: {@code "0 to 1"}. */
+    /**
+     * Returns a copy restricted by a predicate. {@code allowed} describes the restriction, such as {@code "0 to 1"}.
+     */
     public Parameter<T> in(String allowed, Predicate<T> passes) {
         return new Parameter<>(
                 name,
@@ -160,35 +168,35 @@ public final class Parameter<T> {
                 text -> reader.apply(text).filter(passes));
     }
 
-    /** As a plan writes it. */
+    /** Returns the name used in plans. */
     public String name() {
         return name;
     }
 
-    /** The default, as a plan would write it, or how one is drawn. */
+    /** Returns the default as written in a plan, or a description of the random default. */
     public String usual() {
         return usual;
     }
 
-    /** What it does, in words. */
+    /** Returns the description for help texts. */
     public String meaning() {
         return meaning;
     }
 
-    /** Which values it takes, in words. */
+    /** Returns a description of the valid values. */
     public String range() {
         return range;
     }
 
-    /** Whether it is one of the values. */
+    /** Returns whether the text is a valid value. */
     public boolean accepts(String text) {
         return reader.apply(text).isPresent();
     }
 
     /**
-     * Reads a value.
+     * Parses a value.
      *
-     * @throws IllegalArgumentException in one line that says which values there are
+     * @throws IllegalArgumentException if it is invalid; the message describes the valid values
      */
     public T parse(String text) {
         return reader.apply(text)

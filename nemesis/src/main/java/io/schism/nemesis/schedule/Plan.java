@@ -12,9 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nemesis will do, in order of time. It can be read back from the {@code planned} lines of a {@code faults.jsonl}. Immutable.
+ * The faults that the nemesis will inject. Can be read from the {@code planned} lines of {@code faults.jsonl}.
+ * Immutable.
  *
- * @param faults in order of {@link PlannedFault#at()}, ids unique
+ * @param faults the faults, sorted by {@link PlannedFault#at()}, with unique IDs
  */
 public record Plan(List<PlannedFault> faults) {
     /** No faults at all. */
@@ -27,13 +28,13 @@ public record Plan(List<PlannedFault> faults) {
         for (PlannedFault fault : ordered) {
             if (!seen.add(fault.id())) {
                 throw new IllegalArgumentException(
-                        "two planned faults have the id " + fault.id() + "; give each its own");
+                        "two planned faults have the id " + fault.id() + "; ids must be unique");
             }
         }
         faults = List.copyOf(ordered);
     }
 
-    /** When the last fault ends; zero for an empty plan. */
+    /** Returns the time at which the last fault ends, or zero for an empty plan. */
     public Duration end() {
         return faults.stream()
                 .map(PlannedFault::end)
@@ -42,9 +43,9 @@ public record Plan(List<PlannedFault> faults) {
     }
 
     /**
-     * Reads the lines of a {@code faults.jsonl}; those that are not {@code planned} are passed over.
+     * Reads a plan from the lines of {@code faults.jsonl}, ignoring events other than {@code planned}.
      *
-     * @throws IllegalArgumentException in one line that names the line and what is wrong with it
+     * @throws IllegalArgumentException if a line is invalid; the message gives the line number and the problem
      */
     public static Plan fromMaps(List<Map<String, Object>> lines) {
         List<PlannedFault> faults = new ArrayList<>();
@@ -54,7 +55,7 @@ public record Plan(List<PlannedFault> faults) {
         return new Plan(faults);
     }
 
-    /** One line of the file: {@code at} and {@code hold} in nanoseconds, or as a person writes them: {@code 3s}. */
+    /** Parses one line. {@code at} and {@code hold} are either nanoseconds or durations such as {@code 3s}. */
     private static final class Line {
         private final int number;
         private final Map<String, Object> line;

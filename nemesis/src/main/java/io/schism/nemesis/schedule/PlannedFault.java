@@ -7,34 +7,34 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One entry of a {@link Plan}: what comes when. Whom it hits is drawn when it comes, from {@link #seed()}.
+ * One entry of a {@link Plan}. The target nodes are chosen at injection time, using {@link #seed()}.
  *
- * @param id its number within the plan, from 1
- * @param at when it is injected, since the start of the run
- * @param hold how long it stays in force; zero for what is done in a moment
- * @param fault the family: {@code partition}, {@code kill}, …
- * @param variant which of the family: {@code halves}, {@code leader}, …
- * @param seed everything that is drawn for this fault comes from it
- * @param parameters what the plan sets, by the name of the {@link Parameter}
+ * @param id the number within the plan, starting at 1
+ * @param at the injection time, relative to the start of the run
+ * @param hold how long the fault stays active; zero for instantaneous faults
+ * @param fault the family, such as {@code partition} or {@code kill}
+ * @param variant the variant, such as {@code halves} or {@code leader}
+ * @param seed the seed for all random choices of this fault
+ * @param parameters the values set by the plan, by {@link Parameter} name
  */
 public record PlannedFault(
         int id, Duration at, Duration hold, String fault, String variant, long seed, Map<String, String> parameters) {
     /** The parameter that names a {@link Target}. */
     public static final String TARGET = "target";
 
-    /** Names the nodes to hit, for plans that people write. */
+    /** Names the target nodes explicitly, for hand-written plans. */
     public static final Parameter<String> NODES =
-            Parameter.text("nodes", "", "names of the nodes to hit, such as n2,n3; empty to let the seed choose");
+            Parameter.text("nodes", "", "the nodes to target, such as n2,n3; if empty, they are chosen at random");
 
-    /** Every fault takes it. */
+    /** Skips the fault if it would break the quorum. Accepted by every fault. */
     public static final Parameter<Boolean> KEEP_QUORUM = Parameter.choice(
             "keepQuorum",
             "false",
-            "leave the fault out when it would take the majority, alone or together with those in force",
+            "skip the fault if it would break the quorum, alone or with other active faults",
             List.of(true, false),
             String::valueOf);
 
-    /** A fault of which the plan sets nothing; for questions about what is usual. */
+    /** A placeholder without parameters, for looking up defaults. */
     public static final PlannedFault USUAL =
             new PlannedFault(1, Duration.ZERO, Duration.ZERO, "any", "usual", 0, Map.of());
 
@@ -56,36 +56,39 @@ public record PlannedFault(
         }
     }
 
-    /** The same fault, so much later. */
+    /** Returns a copy delayed by the given time. */
     public PlannedFault later(Duration delay) {
         return new PlannedFault(id, at.plus(delay), hold, fault, variant, seed, parameters);
     }
 
-    /** The same fault, in force for another time. */
+    /** Returns a copy with a different hold time. */
     public PlannedFault held(Duration other) {
         return new PlannedFault(id, at, other, fault, variant, seed, parameters);
     }
 
-    /** {@code partition:halves}, as {@code --faults} takes it. */
+    /** Returns the label as {@code --faults} accepts it, such as {@code partition:halves}. */
     public String label() {
         return FaultLabel.of(fault, variant);
     }
 
-    /** When it ends. */
+    /** Returns the time at which the fault is due to be healed. */
     public Duration end() {
         return at.plus(hold);
     }
 
     /**
-     * What the plan sets, or else the default.
+     * Returns the parameter's value from the plan, or its default.
      *
-     * @throws IllegalArgumentException when it is none of the parameter's values
+     * @throws IllegalArgumentException if the value is invalid
      */
     public <T> T get(Parameter<T> parameter) {
         return parameter.parse(parameters.getOrDefault(parameter.name(), parameter.usual()));
     }
 
-    /** As {@link #get(Parameter)}, for parameters without a fixed default: {@code drawn} is taken when the plan sets none. */
+    /**
+     * Returns the parameter's value from the plan, or {@code drawn} if it is not set. For parameters with a random
+     * default.
+     */
     public <T> T get(Parameter<T> parameter, T drawn) {
         String text = parameters.get(parameter.name());
         return text == null ? drawn : parameter.parse(text);

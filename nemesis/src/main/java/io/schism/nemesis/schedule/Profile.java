@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** How rough a run is: which faults it draws by itself, how closely they follow each other and how long they last. */
+/** The fault intensity of a run: which faults are included by default, how often they occur and how long they last. */
 public enum Profile {
-    /** One fault at a time, a majority is left, with time to recover. */
+    /** One fault at a time, keeping the quorum and leaving time to recover. */
     CALM(10, 2, 5, false, true),
-    /** Faults overlap and also hit the leader. The default. */
+    /** Faults overlap and also target the leader. The default. */
     NIGHTLY(5, 2, 6, true, false),
-    /** Everything, all nodes at once included. */
+    /** All faults, including those that target every node at once. */
     STORM(2, 1, 6, true, false);
 
     private final Duration interval;
@@ -27,32 +27,32 @@ public enum Profile {
         this.keepsQuorum = keepsQuorum;
     }
 
-    /** The mean time from the beginning of one fault to the beginning of the next. */
+    /** Returns the mean time between the starts of consecutive faults. */
     public Duration interval() {
         return interval;
     }
 
-    /** The shortest time a fault is held. */
+    /** Returns the minimum hold time of a fault. */
     public Duration shortestHold() {
         return shortestHold;
     }
 
-    /** The longest time a fault is held. */
+    /** Returns the maximum hold time of a fault. */
     public Duration longestHold() {
         return longestHold;
     }
 
-    /** Whether a fault may begin while another is in force. */
+    /** Returns whether a fault may start while another is active. */
     public boolean overlaps() {
         return overlaps;
     }
 
-    /** Whether a majority is always left alone. */
+    /** Returns whether faults must keep the quorum intact. */
     public boolean keepsQuorum() {
         return keepsQuorum;
     }
 
-    /** Whether it draws what the given profile draws. */
+    /** Returns whether this intensity includes the faults of the given one. */
     public boolean takes(Profile needed) {
         return needed.compareTo(this) <= 0;
     }
@@ -67,15 +67,15 @@ public enum Profile {
     }
 
     /**
-     * Reads what {@link #word()} writes.
+     * Parses a value returned by {@link #word()}.
      *
-     * @throws IllegalArgumentException in one line that lists the known ones
+     * @throws IllegalArgumentException if the value is unknown; the message lists the valid ones
      */
     public static Profile parse(String word) {
         return Arrays.stream(values())
                 .filter(profile -> profile.word().equals(Aliases.resolve(Aliases.Kind.INTENSITY, word)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("intensity (" + word + ") is not known; take one of "
+                .orElseThrow(() -> new IllegalArgumentException("intensity (" + word + ") is not known; use one of "
                         + Arrays.stream(values()).map(Profile::word).collect(Collectors.joining(", "))));
     }
 }

@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a schedule may choose from: the faults that were asked for and can be had here.
+ * The faults that a schedule can choose from: those that are both requested and supported.
  *
- * @param families each with at least one variant
- * @param leftOut what belongs to {@code all} and cannot be had here, to be shown before the run begins
+ * @param families the available families, each with at least one variant
+ * @param leftOut the unsupported variants, which are reported before the run
  */
 public record Repertoire(List<Family> families, List<LeftOut> leftOut) {
     public Repertoire {
@@ -18,14 +18,14 @@ public record Repertoire(List<Family> families, List<LeftOut> leftOut) {
         leftOut = List.copyOf(leftOut);
     }
 
-    /** Nothing to choose from. */
+    /** Returns whether no fault is available. */
     public boolean isEmpty() {
         return families.isEmpty();
     }
 
     /**
-     * What was left out, one sentence a reason; a family of which nothing is left goes by its name alone: {@code "slow, disk: it needs
-     * …"}.
+     * Describes the skipped variants, one line per reason: {@code "cpu-throttle, disk: requires …"}. A family with no
+     * available variant is listed by its name alone.
      */
     public List<String> leftOutInWords() {
         Map<String, Set<String>> byReason = new LinkedHashMap<>();
@@ -40,10 +40,10 @@ public record Repertoire(List<Family> families, List<LeftOut> leftOut) {
     }
 
     /**
-     * A family of faults.
+     * An available fault family.
      *
-     * @param name {@code partition}
-     * @param variants those to choose from
+     * @param name the family name, such as {@code partition}
+     * @param variants the available variants
      */
     public record Family(String name, List<Variant> variants) {
         public Family {
@@ -55,12 +55,12 @@ public record Repertoire(List<Family> families, List<LeftOut> leftOut) {
     }
 
     /**
-     * One way to do a fault.
+     * An available variant.
      *
-     * @param name {@code halves}
-     * @param momentary whether it is done in a moment, so that there is nothing to hold
-     * @param deposing whether the cluster needs another leader then
-     * @param targets whom it may hit; empty when the variant leaves no choice
+     * @param name the variant name, such as {@code halves}
+     * @param momentary whether the fault is instantaneous and so has no hold time
+     * @param deposing whether the fault forces an election
+     * @param targets the allowed targets; empty if the variant has no choice of target
      */
     public record Variant(String name, boolean momentary, boolean deposing, List<Target> targets) {
         public Variant {
@@ -68,6 +68,6 @@ public record Repertoire(List<Family> families, List<LeftOut> leftOut) {
         }
     }
 
-    /** A variant that cannot be had here, and why. */
+    /** An unsupported variant and the reason. */
     public record LeftOut(String fault, String variant, String reason) {}
 }

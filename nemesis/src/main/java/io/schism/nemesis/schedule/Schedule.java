@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** Draws a {@link Plan} from a seed: equal repertoire, options and seed give an equal plan. Used by one thread. */
+/** Generates a {@link Plan}. The same faults, options and seed always yield the same plan. */
 public final class Schedule {
     private final ScheduleOptions options;
     private final Random random;
@@ -22,7 +22,7 @@ public final class Schedule {
         this.families = new Deck<>(repertoire.families());
     }
 
-    /** The plan of this seed; empty when there is nothing to choose from. */
+    /** Returns the plan for the seed, which is empty if no fault is available. */
     public static Plan plan(Repertoire repertoire, ScheduleOptions options, long seed) {
         if (repertoire.isEmpty()) {
             return Plan.NONE;
@@ -42,7 +42,7 @@ public final class Schedule {
                     variant.momentary() ? Duration.ZERO : between(options.shortestHold(), options.longestHold());
             Duration left = end.minus(at);
             if (hold.compareTo(left) > 0) {
-                // A very short hold shows nothing, except in a run so short that it is all there can be.
+                // Drop a fault whose hold would be too short to matter, unless it is the run's only fault.
                 if (!faults.isEmpty() && left.compareTo(options.shortestHold()) < 0) {
                     break;
                 }
@@ -83,15 +83,15 @@ public final class Schedule {
         return parameters;
     }
 
-    /** To the millisecond, so that a plan stays readable. */
+    /** Returns a random duration in the range, in steps of 1 ms to keep plans readable. */
     private Duration between(Duration least, Duration most) {
         long spread = most.minus(least).toMillis();
         return least.plusMillis(spread == 0 ? 0 : random.nextInt(Math.toIntExact(spread + 1)));
     }
 
     /**
-     * The variants of a family. Every second one deposes the leader, if the family can: a cluster makes most of its mistakes while its leader changes, and
-     * only 4 of 15 partitions would bring that about.
+     * Picks the variants of a family so that every second one forces an election, if the family has such variants. Most
+     * bugs surface during leader changes, and only 4 of 15 partitions would cause one.
      */
     private static final class Variants {
         private final Deck<Repertoire.Variant> deposing;
@@ -116,8 +116,8 @@ public final class Schedule {
     }
 
     /**
-     * Draws every element of a list once in random order, then begins again. Independent draws would leave a family out of one 30 s run in
-     * five.
+     * Deals every element once in random order, then reshuffles. With independent draws, one in five 30 s runs would
+     * miss a family.
      */
     private static final class Deck<T> {
         private final List<T> cards;

@@ -3,16 +3,16 @@ package io.schism.nemesis.schedule;
 import java.time.Duration;
 
 /**
- * How faults are spread over a run. Immutable.
+ * Options that control how faults are distributed over a run. Immutable.
  *
- * @param timeLimit how long the run is
- * @param interval the mean time from the beginning of one fault to the beginning of the next
- * @param shortestHold the shortest time a fault is held
- * @param longestHold the longest time a fault is held
- * @param quietBefore no fault begins earlier
- * @param quietAfter all faults are healed so long before the end, so that the run shows the recovery
- * @param overlaps whether a fault may begin while another is in force
- * @param keepQuorum whether a majority is always left alone
+ * @param timeLimit the duration of the run
+ * @param interval the mean time between the starts of consecutive faults
+ * @param shortestHold the minimum hold time of a fault
+ * @param longestHold the maximum hold time of a fault
+ * @param quietBefore the fault-free period at the start of the run
+ * @param quietAfter the fault-free period at the end of the run, which shows the recovery
+ * @param overlaps whether a fault may start while another is active
+ * @param keepQuorum whether faults must keep the quorum intact
  */
 public record ScheduleOptions(
         Duration timeLimit,
@@ -29,10 +29,10 @@ public record ScheduleOptions(
 
     public ScheduleOptions {
         if (timeLimit.isNegative() || timeLimit.isZero()) {
-            throw new IllegalArgumentException("time limit (" + timeLimit + ") must be longer than nothing: 30s");
+            throw new IllegalArgumentException("time limit (" + timeLimit + ") must be positive, such as 30s");
         }
         if (interval.isNegative() || interval.isZero()) {
-            throw new IllegalArgumentException("fault interval (" + interval + ") must be longer than nothing: 5s");
+            throw new IllegalArgumentException("fault interval (" + interval + ") must be positive, such as 5s");
         }
         if (shortestHold.isNegative() || longestHold.compareTo(shortestHold) < 0) {
             throw new IllegalArgumentException("faults cannot be held from " + shortestHold + " to " + longestHold
@@ -40,7 +40,7 @@ public record ScheduleOptions(
         }
     }
 
-    /** As the profile says, with 3 s before the first fault and 5 s after the last; a fifth of the run at most. */
+    /** Returns the options for an intensity. The quiet periods are 3 s and 5 s, each capped at a fifth of the run. */
     public static ScheduleOptions of(Profile profile, Duration timeLimit) {
         Duration fifth = timeLimit.dividedBy(5);
         return new ScheduleOptions(
@@ -54,22 +54,24 @@ public record ScheduleOptions(
                 profile.keepsQuorum());
     }
 
-    /** The same with another mean time between two faults. */
+    /** Returns a copy with a different mean interval. */
     public ScheduleOptions withInterval(Duration other) {
         return new ScheduleOptions(
                 timeLimit, other, shortestHold, longestHold, quietBefore, quietAfter, overlaps, keepQuorum);
     }
 
-    /** The same, but in a run that is too short for so many faults, they follow each other more closely: down to one a second on average. */
+    /**
+     * Returns a copy whose interval is short enough to fit the given number of faults, but is not reduced below 1 s.
+     */
     public ScheduleOptions withRoomFor(int faults) {
         Duration room = timeLimit.minus(quietBefore).minus(quietAfter).minus(shortestHold);
-        // From one fault to the next it takes one and a half intervals at most.
+        // Consecutive faults are at most 1.5 intervals apart.
         Duration close = room.multipliedBy(2).dividedBy(3L * Math.max(1, faults - 1));
         Duration least = close.compareTo(CLOSEST) > 0 ? close : CLOSEST;
         return faults > 1 && least.compareTo(interval) < 0 ? withInterval(least) : this;
     }
 
-    /** The same, but a majority is always left alone. */
+    /** Returns a copy that keeps the quorum intact. */
     public ScheduleOptions keepingQuorum() {
         return new ScheduleOptions(
                 timeLimit, interval, shortestHold, longestHold, quietBefore, quietAfter, overlaps, true);

@@ -11,19 +11,19 @@ import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** Whom a fault hits. A plan names the target; the nodes are drawn when the fault comes, from the fault's own seed. */
+/** Selects the nodes that a fault targets. The nodes are chosen at injection time, using the fault's seed. */
 public enum Target {
     /** Any one node. */
     ONE("one node", Profile.CALM, 1),
     /** One node that is not the leader. */
     FOLLOWER("one follower", Profile.CALM, 2),
-    /** The leader; any one node while there is none. */
+    /** The leader, or any one node if there is no leader. */
     LEADER("the leader", Profile.NIGHTLY, 1),
     /** As many nodes as the cluster can lose and keep its quorum. */
     MINORITY("the largest minority", Profile.NIGHTLY, 3),
     /** Any non-empty set of nodes (Jepsen's {@code nil} target). */
     RANDOM("a random set of nodes", Profile.STORM, 1),
-    /** The fewest nodes without which there is no quorum. */
+    /** The smallest set of nodes whose loss breaks the quorum. */
     MAJORITY("the smallest majority", Profile.STORM, 1),
     /** Every node. */
     ALL("all nodes", Profile.STORM, 1);
@@ -38,42 +38,42 @@ public enum Target {
         this.fewestNodes = fewestNodes;
     }
 
-    /** {@code one}, {@code leader}, … */
+    /** Returns the name used on the command line, such as {@code one} or {@code leader}. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** In a sentence: {@code "the leader"}. */
+    /** Returns a noun phrase for descriptions, such as {@code "the leader"}. */
     public String meaning() {
         return meaning;
     }
 
-    /** The calmest profile that takes it by itself. */
+    /** Returns the lowest intensity that includes this target by default. */
     public Profile profile() {
         return profile;
     }
 
-    /** The size of the smallest cluster that has such a target. */
+    /** Returns the minimum cluster size for this target. */
     public int fewestNodes() {
         return fewestNodes;
     }
 
-    /** Whether it takes the quorum away, always or by chance. */
+    /** Returns whether losing the targeted nodes can break the quorum. */
     public boolean againstQuorum() {
         return this == RANDOM || this == MAJORITY || this == ALL;
     }
 
     /**
-     * Draws the nodes.
+     * Chooses the nodes.
      *
-     * @param nodes all members, not empty, at least {@link #fewestNodes()} of them
-     * @param leader only asked for targets that need it
-     * @return not empty, in order of name
+     * @param nodes all members; at least {@link #fewestNodes()}
+     * @param leader supplies the leader; called only for targets that depend on it
+     * @return at least one node, sorted by name
      */
     public List<Node> draw(List<Node> nodes, Supplier<Optional<Node>> leader, Random random) {
         if (nodes.size() < fewestNodes) {
             throw new IllegalArgumentException("target (" + word() + ") needs at least " + fewestNodes
-                    + " nodes, the cluster has " + nodes.size());
+                    + " nodes, but the cluster has " + nodes.size());
         }
         List<Node> shuffled = new ArrayList<>(nodes);
         Collections.shuffle(shuffled, random);
@@ -93,15 +93,15 @@ public enum Target {
     }
 
     /**
-     * Reads what {@link #word()} writes.
+     * Parses a value returned by {@link #word()}.
      *
-     * @throws IllegalArgumentException in one line that lists the known ones
+     * @throws IllegalArgumentException if the value is unknown; the message lists the valid ones
      */
     public static Target parse(String word) {
         return Arrays.stream(values())
                 .filter(target -> target.word().equals(Aliases.resolve(Aliases.Kind.TARGET, word)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("target (" + word + ") is not known; take one of "
+                .orElseThrow(() -> new IllegalArgumentException("target (" + word + ") is not known; use one of "
                         + Arrays.stream(values()).map(Target::word).collect(Collectors.joining(", "))));
     }
 

@@ -3,43 +3,43 @@ package io.schism.nemesis.target;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What an operator may ask of a node in service. Safe for several threads. */
+/** Runs administrative operations on running nodes. Thread-safe. */
 public interface AdminControl {
-    /** What may be asked. */
+    /** A maintenance operation. */
     enum Action {
-        /** Forgets old revisions. */
+        /** Discards old revisions. */
         COMPACT,
-        /** Rewrites the data file; the node does not answer during this time. */
+        /** Rewrites the database file. The node does not respond until it is done. */
         DEFRAGMENT,
         /** Takes a snapshot. */
         SNAPSHOT;
 
-        /** {@code compact}. */
+        /** Returns the variant name, such as {@code compact}. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** Why this system cannot do it and how to fix that, or empty when it can. Asked before the run begins. */
+    /** Returns why the action is unsupported, with a hint, or empty if it is supported. Called before the run. */
     Optional<String> refusal(Action action);
 
     /**
-     * Lets a node do it.
+     * Runs the action on a node.
      *
-     * @return what the node said it did, for people: {@code "compacted up to revision 1204"}
-     * @throws io.schism.nemesis.FaultException when it did not
+     * @return a description of the result, such as {@code "compacted up to revision 1204"}
+     * @throws io.schism.nemesis.FaultException if the action failed
      */
     String perform(Action action, Node node);
 
-    /** Why leadership cannot be handed over and how to fix that, or empty when it can. Asked before the run begins. */
+    /** Returns why leadership transfer is unsupported, with a hint, or empty. Called before the run. */
     default Optional<String> transferRefusal() {
         return Optional.empty();
     }
 
     /**
-     * Asks the leader to hand over to this node; returns when it was asked, not when the other leads.
+     * Requests a leadership transfer to the given node. Does not wait for the node to become leader.
      *
-     * @throws io.schism.nemesis.FaultException when nobody could be asked
+     * @throws io.schism.nemesis.FaultException if the request failed
      */
     void transferLeadership(Node to);
 }

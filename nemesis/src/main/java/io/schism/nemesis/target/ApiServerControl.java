@@ -3,29 +3,31 @@ package io.schism.nemesis.target;
 import io.schism.nemesis.target.ProcessControl.State;
 import java.util.Optional;
 
-/** The API servers between clients and nodes. One that ends is started again, as another process. Safe for several threads. */
+/**
+ * Controls the API servers between clients and nodes. A server that exits is restarted as a new process. Thread-safe.
+ */
 public interface ApiServerControl {
 
-    /** What can be sent to one. */
+    /** A signal for an API server process. */
     enum Signal {
         KILL,
         STOP,
         CONT
     }
 
-    /** Why there are none and how to get them, or empty. Asked before the run begins. */
+    /** Returns why there are no API servers, with a hint, or empty if there are. Called before the run. */
     Optional<String> refusal();
 
-    /** The process in front of this node; empty when there is none just now. */
+    /** Returns the process ID of the node's API server, or empty if it is not running. */
     Optional<Long> pid(Node node);
 
-    /** The state, read from the operating system. */
+    /** Returns the process state, read from the operating system. */
     State state(long pid);
 
     /**
-     * Sends the signal and gives it time to take effect. Does nothing when the process is gone.
+     * Sends the signal and waits for it to take effect. Does nothing if the process has exited.
      *
-     * @throws io.schism.nemesis.FaultException when it could not be sent
+     * @throws io.schism.nemesis.FaultException if the signal could not be sent
      */
     void signal(long pid, Signal signal);
 }

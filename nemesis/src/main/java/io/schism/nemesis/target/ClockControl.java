@@ -3,34 +3,34 @@ package io.schism.nemesis.target;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Changes the clocks of one node and no others. Safe for several threads. */
+/** Skews the clocks of individual nodes. Thread-safe. */
 public interface ClockControl {
-    /** Why clocks cannot be changed here and how to fix that, or empty when they can. Asked before the run begins. */
+    /** Returns why clock skew is unsupported, with a hint, or empty if it is supported. Called before the run. */
     Optional<String> refusal();
 
-    /** Why the monotonic clock of this system should not be changed, or empty when it may. */
+    /** Returns why this system's monotonic clock must not be skewed, or empty if it may be. */
     Optional<String> monotonicRefusal();
 
-    /** Sets the skew of a node's clocks, in place of any skew it had; applied again when the node restarts. */
+    /** Replaces the skew of a node's clocks. The skew is reapplied when the node restarts. */
     void skew(Node node, Skew wall, Skew monotonic);
 
-    /** Gives the node the true time back. */
+    /** Removes the node's skew. */
     void reset(Node node);
 
-    /** How far the node's wall clock is from the harness' own, read back from the node; positive when it is ahead. */
+    /** Measures the offset of the node's wall clock from the harness's clock. Positive means ahead. */
     Duration offset(Node node);
 
-    /** How far the node's monotonic clock is from the kernel's own, read back from the node; positive when it is ahead. */
+    /** Measures the offset of the node's monotonic clock from the kernel's. Positive means ahead. */
     Duration monotonicOffset(Node node);
 
     /**
-     * How a clock differs from the true one: {@code t' = t + offset + (t - now) * drift}.
+     * A clock's deviation from the true time: {@code t' = t + offset + (t - now) * drift}.
      *
-     * @param offset added at once
-     * @param drift seconds gained a second from now on; 0 keeps pace, 3 runs four times as fast, -0.5 half as fast
+     * @param offset the immediate jump
+     * @param drift seconds gained per second from now on; 0 is normal speed, 3 is four times as fast, -0.5 half as fast
      */
     record Skew(Duration offset, double drift) {
-        /** True time. */
+        /** No skew. */
         public static final Skew NONE = new Skew(Duration.ZERO, 0);
     }
 }

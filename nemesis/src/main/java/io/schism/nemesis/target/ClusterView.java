@@ -3,20 +3,20 @@ package io.schism.nemesis.target;
 import java.util.List;
 import java.util.Optional;
 
-/** What a fault may ask about the cluster when it chooses whom to hit. Safe for several threads. */
+/** A read-only view of the cluster, which faults use to choose their targets. Thread-safe. */
 public interface ClusterView {
-    /** All members, in order of name. */
+    /** Returns all members, sorted by name. */
     List<Node> nodes();
 
-    /** The leader as the majority sees it now, asked within a short deadline, or empty when there is none. */
+    /** Returns the leader according to a majority, or empty if there is none. Uses a short timeout. */
     Optional<Node> leader();
 
-    /** Whether the node serves as a healthy member, asked within a short deadline; empty when this view cannot tell. */
+    /** Returns whether the node is a healthy member, or empty if there is no health check. Uses a short timeout. */
     default Optional<Boolean> healthy(Node node) {
         return Optional.empty();
     }
 
-    /** Why the whole cluster is gone for good, in one line, or empty; nothing can be healed then. */
+    /** Returns a one-line reason if the whole cluster is permanently lost, in which case no fault can be healed. */
     default Optional<String> lost() {
         return Optional.empty();
     }

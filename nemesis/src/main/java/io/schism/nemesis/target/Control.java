@@ -1,51 +1,48 @@
 package io.schism.nemesis.target;
 
 /**
- * A port that faults may need and that not every environment or system provides. What takes long to set up is prepared before the run, so
- * that no fault has to wait for it.
+ * An optional capability that faults may need from the environment or the system. Controls with a slow setup are
+ * prepared before the run, so that faults do not wait for them.
  *
- * @param words for people: {@code "control of disks"}
- * @param port the type of the port
+ * @param words a description for messages, such as {@code "disk control"}
+ * @param port the interface that provides the capability
  */
 public record Control<P>(String words, Class<P> port) {
     /** Cuts links and resets connections. */
-    public static final Control<NetworkControl> LINKS = new Control<>("control of links", NetworkControl.class);
+    public static final Control<NetworkControl> LINKS = new Control<>("link control", NetworkControl.class);
 
-    /** Delays, loses, doubles, reorders, damages and slows down packets. */
-    public static final Control<NetworkControl> PACKETS = new Control<>("control of packets", NetworkControl.class);
+    /** Delays, drops, duplicates, reorders, corrupts and rate-limits packets. */
+    public static final Control<NetworkControl> PACKETS = new Control<>("packet control", NetworkControl.class);
 
     /** Freezes nodes. */
-    public static final Control<FreezeControl> FREEZER = new Control<>("a freezer", FreezeControl.class);
+    public static final Control<FreezeControl> FREEZER = new Control<>("the cgroup freezer", FreezeControl.class);
 
-    /** Takes processor time away. */
-    public static final Control<CpuControl> PROCESSOR = new Control<>("control of processor time", CpuControl.class);
+    /** Limits CPU time. */
+    public static final Control<CpuControl> PROCESSOR = new Control<>("CPU limits", CpuControl.class);
 
-    /** Takes memory away. */
-    public static final Control<MemoryControl> MEMORY = new Control<>("control of memory", MemoryControl.class);
+    /** Limits memory. */
+    public static final Control<MemoryControl> MEMORY = new Control<>("memory limits", MemoryControl.class);
 
-    /** Changes clocks. */
-    public static final Control<ClockControl> CLOCKS = new Control<>("control of clocks", ClockControl.class);
+    /** Skews clocks. */
+    public static final Control<ClockControl> CLOCKS = new Control<>("clock control", ClockControl.class);
 
-    /** Makes disks fail. Every node then has a disk of its own, which must exist before the node does. */
-    public static final Control<DiskControl> DISKS = new Control<>("control of disks", DiskControl.class);
+    /** Injects disk faults. Requires a separate disk per node, created before the node starts. */
+    public static final Control<DiskControl> DISKS = new Control<>("disk control", DiskControl.class);
 
     /** Adds and removes members. */
     public static final Control<MembershipControl> MEMBERSHIP =
-            new Control<>("control of the membership", MembershipControl.class);
+            new Control<>("membership changes", MembershipControl.class);
 
-    /** Asks nodes what an operator may ask. */
-    public static final Control<AdminControl> ADMINISTRATION =
-            new Control<>("an operator's access", AdminControl.class);
+    /** Runs administrative operations. */
+    public static final Control<AdminControl> ADMINISTRATION = new Control<>("an admin API", AdminControl.class);
 
-    /** Changes versions. */
+    /** Upgrades and downgrades nodes. */
     public static final Control<UpgradeControl> VERSIONS =
             new Control<>("another version of the system", UpgradeControl.class);
 
-    /** Puts nodes back to an old state. */
-    public static final Control<SnapshotControl> SNAPSHOTS =
-            new Control<>("a way to restore snapshots", SnapshotControl.class);
+    /** Restores nodes from a snapshot. */
+    public static final Control<SnapshotControl> SNAPSHOTS = new Control<>("snapshot restore", SnapshotControl.class);
 
     /** Kills and pauses API servers. */
-    public static final Control<ApiServerControl> API_SERVERS =
-            new Control<>("a layer of API servers", ApiServerControl.class);
+    public static final Control<ApiServerControl> API_SERVERS = new Control<>("API servers", ApiServerControl.class);
 }

@@ -2,25 +2,25 @@ package io.schism.nemesis.target;
 
 import java.util.Optional;
 
-/** Takes processor time away from a node. Safe for several threads. */
+/** Limits a node's CPU time. Thread-safe. */
 public interface CpuControl {
-    /** Why that cannot be done here and how to fix that, or empty when it can. Asked before the run begins. */
+    /** Returns why CPU limits are unsupported, with a hint, or empty if they are supported. Called before the run. */
     Optional<String> refusal();
 
     /**
-     * Gives the node no more than so many cores until the answer is closed; with several limits the tightest holds.
+     * Limits the node's CPU time until the returned handle is closed. If limits overlap, the lowest applies.
      *
-     * @param cores more than 0; 0.05 is a twentieth of one core
-     * @throws io.schism.nemesis.FaultException when it could not be done
+     * @param cores the limit in cores, greater than 0; 0.05 is 5% of one core
+     * @throws io.schism.nemesis.FaultException if the limit could not be set
      */
     Limited limit(Node node, double cores);
 
-    /** One limit in force. */
+    /** An active CPU limit. */
     interface Limited extends AutoCloseable {
-        /** How often it has held the node back. */
+        /** Returns how many times the node was throttled. */
         long throttled();
 
-        /** Takes this limit away. Calling it again does nothing. */
+        /** Removes this limit. Idempotent. */
         @Override
         void close();
     }

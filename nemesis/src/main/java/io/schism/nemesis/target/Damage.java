@@ -3,11 +3,11 @@ package io.schism.nemesis.target;
 import java.util.Locale;
 
 /**
- * What may be done to the files of a node that is down.
+ * A corruption to apply to the files of a stopped node.
  *
- * @param part which files
- * @param harm what is done to them
- * @param bits how many bits are flipped, where that is the harm; from 1
+ * @param part the files to corrupt
+ * @param harm the kind of corruption
+ * @param bits the number of bits to flip for {@link Harm#FLIP}; at least 1
  */
 public record Damage(Part part, Harm harm, int bits) {
     public Damage {
@@ -17,14 +17,14 @@ public record Damage(Part part, Harm harm, int bits) {
     }
 
     /**
-     * What was done to a file.
+     * The result of corrupting a file.
      *
-     * @param sentence for people: {@code "3 bits of wal/0-0.wal flipped"}
-     * @param changed how many bytes changed or are gone, read back from the file; more than 0
+     * @param sentence a description, such as {@code "3 bits of wal/0-0.wal flipped"}
+     * @param changed the number of bytes changed or removed, verified by reading the file; greater than 0
      */
     public record Done(String sentence, long changed) {}
 
-    /** Which of the files. */
+    /** The files to corrupt. */
     public enum Part {
         /** The write-ahead log. */
         WAL,
@@ -32,15 +32,15 @@ public record Damage(Part part, Harm harm, int bits) {
         SNAPSHOT
     }
 
-    /** What is done to a file. */
+    /** The kind of corruption. */
     public enum Harm {
-        /** A few bits are flipped. */
+        /** Flips a few bits. */
         FLIP,
-        /** The end is cut off. */
+        /** Truncates the file. */
         TRUNCATE
     }
 
-    /** {@code flip-wal}, {@code truncate-snapshot}, … */
+    /** Returns the variant name, such as {@code flip-wal} or {@code truncate-snapshot}. */
     public String word() {
         return (harm + "-" + part).toLowerCase(Locale.ROOT);
     }

@@ -2,47 +2,47 @@ package io.schism.nemesis.target;
 
 import java.util.Optional;
 
-/** Impairs the disk of one node and of no other, and damages its files. Safe for several threads. */
+/** Impairs the disks of individual nodes and corrupts their files. Thread-safe. */
 public interface DiskControl {
-    /** Why this impairment is not possible here and how to fix that, or empty when it is. Asked before the run begins. */
+    /** Returns why the impairment is unsupported, with a hint, or empty if it is supported. Called before the run. */
     Optional<String> refusal(DiskImpairment impairment);
 
-    /** Why files cannot be damaged like this here and how to fix that, or empty when they can. Asked before the run begins. */
+    /** Returns why the corruption is unsupported, with a hint, or empty if it is supported. Called before the run. */
     Optional<String> refusal(Damage damage);
 
-    /** Why unsynced writes cannot be lost here and how to fix that, or empty when they can. Asked before the run begins. */
+    /** Returns why unsynced writes cannot be discarded, with a hint, or empty if they can. Called before the run. */
     Optional<String> lossRefusal();
 
     /**
-     * Impairs the node's disk until the answer is closed. A node that dies of it is not started again.
+     * Impairs the node's disk until the returned handle is closed. Does not restart a node that crashes as a result.
      *
-     * @throws io.schism.nemesis.FaultException when it could not be done; nothing is left half-done then
+     * @throws io.schism.nemesis.FaultException on failure, after rolling back any partial effect
      */
     Impaired impair(Node node, DiskImpairment impairment);
 
     /**
-     * Damages files of a node that is dead.
+     * Corrupts files of a dead node.
      *
-     * @param seed decides which bytes
-     * @return what was done, read back from the files
-     * @throws io.schism.nemesis.FaultException when there was no such file, or it could not be done
+     * @param seed the seed that selects the bytes
+     * @return the result, verified by reading the files
+     * @throws io.schism.nemesis.FaultException if there is no such file or it could not be modified
      */
     Damage.Done damage(Node node, Damage damage, long seed);
 
     /**
-     * Forgets what a dead node has written and never synced, as a power failure would.
+     * Discards the unsynced writes of a dead node, as a power failure would.
      *
-     * @return how many bytes were lost
-     * @throws io.schism.nemesis.FaultException when it could not be done
+     * @return the number of bytes lost
+     * @throws io.schism.nemesis.FaultException if the writes could not be discarded
      */
     long loseUnsynced(Node node);
 
-    /** One impairment in force. */
+    /** An active disk impairment. */
     interface Impaired extends AutoCloseable {
-        /** How many operations on the disk it has failed or delayed. */
+        /** Returns the number of disk operations that failed or were delayed. */
         long affected();
 
-        /** Takes it away. Calling it again does nothing. */
+        /** Removes the impairment. Idempotent. */
         @Override
         void close();
     }

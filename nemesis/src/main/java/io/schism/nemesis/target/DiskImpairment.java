@@ -2,12 +2,12 @@ package io.schism.nemesis.target;
 
 import java.time.Duration;
 
-/** What may be wrong with the disk of a running node for a time. */
+/** A temporary disk problem on a running node. */
 public sealed interface DiskImpairment {
-    /** The name by which it is refused or reported: {@code full}, {@code slow-fsync}, … */
+    /** Returns the name used in messages and variant names, such as {@code full} or {@code slow-fsync}. */
     String kind();
 
-    /** No space is left, on storage that copies on write: every write needs a new block and fails. */
+    /** A full copy-on-write disk: every write needs a new block and fails. */
     record Full() implements DiskImpairment {
         @Override
         public String kind() {
@@ -15,7 +15,7 @@ public sealed interface DiskImpairment {
         }
     }
 
-    /** Every fsync takes longer. */
+    /** Delays every fsync. */
     record SlowSync(Duration delay) implements DiskImpairment {
         @Override
         public String kind() {
@@ -23,7 +23,7 @@ public sealed interface DiskImpairment {
         }
     }
 
-    /** Every fsync of a file outside of the write-ahead log takes longer, so what was agreed is applied late. */
+    /** Delays every fsync outside the write-ahead log, so committed entries are applied late. */
     record SlowState(Duration delay) implements DiskImpairment {
         @Override
         public String kind() {
@@ -31,7 +31,7 @@ public sealed interface DiskImpairment {
         }
     }
 
-    /** Reads of what is not cached, and all writes, wait until it is over. */
+    /** Blocks all writes and uncached reads until healed. */
     record Hung() implements DiskImpairment {
         @Override
         public String kind() {
@@ -39,7 +39,7 @@ public sealed interface DiskImpairment {
         }
     }
 
-    /** No more than so many writes a second. */
+    /** Limits the number of writes per second. */
     record Throttled(int writesPerSecond) implements DiskImpairment {
         @Override
         public String kind() {
@@ -47,7 +47,7 @@ public sealed interface DiskImpairment {
         }
     }
 
-    /** Writes fail. */
+    /** Fails all writes. */
     record ReadOnly() implements DiskImpairment {
         @Override
         public String kind() {

@@ -2,17 +2,20 @@ package io.schism.nemesis.target;
 
 import java.util.Optional;
 
-/** Freezes a node with the kernel's freezer: unlike a stopped process, a frozen one cannot even be told to die. Safe for several threads. */
+/**
+ * Freezes nodes with the cgroup freezer. Unlike a paused process, a frozen one does not even handle signals.
+ * Thread-safe.
+ */
 public interface FreezeControl {
-    /** Why nodes cannot be frozen here and how to fix that, or empty when they can. Asked before the run begins. */
+    /** Returns why freezing is unsupported, with a hint, or empty if it is supported. Called before the run. */
     Optional<String> refusal();
 
-    /** Freezes it; returns when it is frozen. Does nothing when it is. */
+    /** Freezes the node and waits until it is frozen. Idempotent. */
     void freeze(Node node);
 
-    /** Lets it go on. Does nothing when it is not frozen. */
+    /** Thaws the node. Idempotent. */
     void thaw(Node node);
 
-    /** Whether it is frozen, read from the kernel, not remembered. */
+    /** Returns whether the kernel currently reports the node as frozen. */
     boolean frozen(Node node);
 }

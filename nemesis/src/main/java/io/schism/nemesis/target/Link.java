@@ -3,25 +3,25 @@ package io.schism.nemesis.target;
 import com.fasterxml.jackson.annotation.JsonFormat;
 
 /**
- * One direction of the network between two nodes, or between the clients ({@link Node#CLIENTS}) and a node.
+ * A directed network link between two nodes, or between the clients ({@link Node#CLIENTS}) and a node.
  *
- * @param from who sends
- * @param to who receives
+ * @param from the sender
+ * @param to the receiver
  */
 @JsonFormat(shape = JsonFormat.Shape.ARRAY)
 public record Link(Node from, Node to) implements Comparable<Link> {
     public Link {
         if (from.equals(to)) {
-            throw new IllegalArgumentException("a link needs two ends, both are " + from);
+            throw new IllegalArgumentException("a link needs two different ends, but both are " + from);
         }
     }
 
-    /** Between the nodes of these names. */
+    /** Creates a link from node names. */
     public Link(String from, String to) {
         this(new Node(from), new Node(to));
     }
 
-    /** The other direction. */
+    /** Returns the link in the opposite direction. */
     public Link reversed() {
         return new Link(to, from);
     }

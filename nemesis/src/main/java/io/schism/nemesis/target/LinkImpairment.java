@@ -2,12 +2,12 @@ package io.schism.nemesis.target;
 
 import java.time.Duration;
 
-/** What may be done to the traffic of a link. Probabilities are between 0 and 1. */
+/** An impairment of the traffic on a link. Probabilities are between 0 and 1. */
 public sealed interface LinkImpairment {
-    /** The name by which it is refused or reported: {@code drop}, {@code delay}, … */
+    /** Returns the name used in messages and variant names, such as {@code drop} or {@code delay}. */
     String kind();
 
-    /** Silence: nothing passes, established connections included, and nothing is reset. */
+    /** Drops all traffic silently, including that of established connections, which are not reset. */
     record Drop() implements LinkImpairment {
         @Override
         public String kind() {
@@ -15,7 +15,7 @@ public sealed interface LinkImpairment {
         }
     }
 
-    /** Established connections are reset once, and new ones refused while it lasts. */
+    /** Resets established connections once, and refuses new ones while active. */
     record Reset() implements LinkImpairment {
         @Override
         public String kind() {
@@ -24,11 +24,11 @@ public sealed interface LinkImpairment {
     }
 
     /**
-     * Everything arrives later.
+     * Delays all traffic.
      *
-     * @param delay one-way delay added
-     * @param jitter the delay varies by up to this much either way
-     * @param correlation how much one delay depends on the one before, 0 to 1
+     * @param delay the added one-way delay
+     * @param jitter the maximum variation of the delay, in either direction
+     * @param correlation the correlation between consecutive delays, from 0 to 1
      */
     record Delay(Duration delay, Duration jitter, double correlation) implements LinkImpairment {
         @Override
@@ -37,7 +37,7 @@ public sealed interface LinkImpairment {
         }
     }
 
-    /** Packets vanish with this probability. */
+    /** Drops packets with the given probability. */
     record Loss(double probability) implements LinkImpairment {
         @Override
         public String kind() {
@@ -45,7 +45,7 @@ public sealed interface LinkImpairment {
         }
     }
 
-    /** Packets arrive twice with this probability. */
+    /** Duplicates packets with the given probability. */
     record Duplicate(double probability) implements LinkImpairment {
         @Override
         public String kind() {
@@ -53,7 +53,7 @@ public sealed interface LinkImpairment {
         }
     }
 
-    /** Packets overtake others with this probability. */
+    /** Reorders packets with the given probability. */
     record Reorder(double probability, Duration delay) implements LinkImpairment {
         @Override
         public String kind() {
@@ -61,7 +61,7 @@ public sealed interface LinkImpairment {
         }
     }
 
-    /** A bit of a packet is flipped with this probability. */
+    /** Flips one bit in a packet with the given probability. */
     record Corrupt(double probability) implements LinkImpairment {
         @Override
         public String kind() {
@@ -69,7 +69,7 @@ public sealed interface LinkImpairment {
         }
     }
 
-    /** No more than so many bytes a second pass. */
+    /** Limits the bandwidth. */
     record Rate(long bytesPerSecond) implements LinkImpairment {
         @Override
         public String kind() {

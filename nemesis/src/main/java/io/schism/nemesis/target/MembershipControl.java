@@ -5,90 +5,94 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Changes who belongs to the cluster. It starts and stops only nodes that it added. Safe for several threads. */
+/** Changes the cluster membership. Starts and stops only the nodes that it adds. Thread-safe. */
 public interface MembershipControl {
-    /** Why members cannot be removed and added here and how to fix that, or empty when they can. */
+    /** Returns why membership changes are unsupported, with a hint, or empty if they are supported. */
     Optional<String> refusal();
 
     /**
-     * The members as the majority sees them now.
+     * Returns the current members according to a majority.
      *
-     * @throws io.schism.nemesis.FaultException when no majority could be asked in time
+     * @throws io.schism.nemesis.FaultException if no majority responded in time
      */
     List<Node> members();
 
-    /** The members as each node that answers sees them; some may not have seen the last change. */
+    /** Returns the member list of each responding node. Some lists may not include the latest change. */
     Map<Node, List<Node>> views();
 
     /**
-     * Takes a member out; its process may be alive or dead.
+     * Removes a member, whether or not its process is running.
      *
-     * @throws io.schism.nemesis.FaultException when the cluster did not agree in time
+     * @throws io.schism.nemesis.FaultException if the cluster did not commit the change in time
      */
     void remove(Node node);
 
     /**
-     * Throws away the data of a node that was removed and is dead; the cluster is not asked.
+     * Deletes the data of a removed, dead node without contacting the cluster.
      *
-     * @return how many bytes were thrown away since it was removed
-     * @throws io.schism.nemesis.FaultException when it was not removed, or it could not be done
+     * @return the number of bytes deleted since the node was removed
+     * @throws io.schism.nemesis.FaultException if the node is still a member or its data could not be deleted
      */
     long discard(Node node);
 
     /**
-     * Makes a node that was removed and is dead an empty member again, its data {@link #discard discarded}; the caller starts it.
+     * Adds a removed, dead node back as an empty member, with its data {@link #discard discarded}. The caller starts
+     * it.
      *
-     * @return how many bytes were thrown away since it was removed
-     * @throws io.schism.nemesis.FaultException when the cluster did not agree in time
+     * @return the number of bytes deleted since the node was removed
+     * @throws io.schism.nemesis.FaultException if the cluster did not commit the change in time
      */
     long readmit(Node node);
 
-    /** Why no node can be added, or empty when one can. Asked before the run begins. */
+    /** Returns why adding a node is unsupported, or empty if it is supported. Called before the run. */
     default Optional<String> growRefusal() {
         return refusal();
     }
 
     /**
-     * Sets up one more node, starts it and makes it a member.
+     * Creates a new node, starts it and adds it as a member.
      *
-     * @throws io.schism.nemesis.FaultException when it could not be done; nothing is left half-done then
+     * @throws io.schism.nemesis.FaultException on failure, after rolling back any partial effect
      */
     Node grow();
 
-    /** Why a member cannot be replaced in one step, or empty when it can. Asked before the run begins. */
+    /**
+     * Returns why replacing a member in one step is unsupported, or empty if it is supported. Called before the run.
+     */
     default Optional<String> replaceRefusal() {
-        return Optional.of("this system adds and removes one member at a time; take membership:grow or shrink");
+        return Optional.of(
+                "this system adds and removes one member at a time; use membership:grow or membership:shrink");
     }
 
     /**
-     * Sets up one more node, and lets it take the place of a member in one step. The member then counts as removed.
+     * Creates a new node and swaps it for a member in one configuration change. The old member counts as removed.
      *
      * @return the new node
-     * @throws io.schism.nemesis.FaultException when it could not be done; nothing is left half-done then
+     * @throws io.schism.nemesis.FaultException on failure, after rolling back any partial effect
      */
     default Node replace(Node member) {
         throw new FaultException(replaceRefusal().orElseThrow());
     }
 
-    /** Why nodes cannot join without a vote, or empty when they can. Asked before the run begins. */
+    /** Returns why learners are unsupported, or empty if they are supported. Called before the run. */
     default Optional<String> learnerRefusal() {
-        return Optional.of("this system has no members without a vote");
+        return Optional.of("this system does not support learners (non-voting members)");
     }
 
-    /** As {@link #grow()}, but the node joins as a learner: it copies the data and answers, and has no vote. */
+    /** Adds a node like {@link #grow()}, but as a learner, which replicates data and responds but does not vote. */
     default Node growLearner() {
         throw new FaultException(learnerRefusal().orElseThrow());
     }
 
     /**
-     * Restarts a learner, and gives it its vote when it has caught up.
+     * Restarts a learner and promotes it to a voting member once it has caught up.
      *
-     * @throws io.schism.nemesis.FaultException when that did not happen in time; it may still be a learner
+     * @throws io.schism.nemesis.FaultException on timeout; the node may still be a learner
      */
     default void promote(Node learner) {
         throw new FaultException(learnerRefusal().orElseThrow());
     }
 
-    /** Undoes {@link #grow()} or {@link #replace} for this new node: out of the cluster, its process ended, its data removed. */
+    /** Removes a node added by {@link #grow()} or {@link #replace}, stops its process and deletes its data. */
     void dismiss(Node grown);
 }

@@ -2,24 +2,26 @@ package io.schism.nemesis.target;
 
 import java.util.Optional;
 
-/** Takes memory away from a node until the kernel kills it. Safe for several threads. */
+/** Limits a node's memory so that the OOM killer kills it. Thread-safe. */
 public interface MemoryControl {
-    /** Why that cannot be done here and how to fix that, or empty when it can. Asked before the run begins. */
+    /**
+     * Returns why memory limits are unsupported, with a hint, or empty if they are supported. Called before the run.
+     */
     Optional<String> refusal();
 
     /**
-     * Limits the node to less memory than it uses, until the answer is closed.
+     * Limits the node to less memory than it currently uses, until the returned handle is closed.
      *
-     * @throws io.schism.nemesis.FaultException when it could not be done
+     * @throws io.schism.nemesis.FaultException if the limit could not be set
      */
     Squeezed squeeze(Node node);
 
-    /** One limit in force. */
+    /** An active memory limit. */
     interface Squeezed extends AutoCloseable {
-        /** How many processes the kernel has killed because of it. */
+        /** Returns the number of OOM kills caused by this limit. */
         long kills();
 
-        /** Lifts the limit; does not start the process again. Calling it again does nothing. */
+        /** Removes the limit without restarting the process. Idempotent. */
         @Override
         void close();
     }

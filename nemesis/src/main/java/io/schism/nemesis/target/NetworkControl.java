@@ -3,47 +3,50 @@ package io.schism.nemesis.target;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Impairs the traffic between nodes, and between clients and nodes. Safe for several threads; impairments may overlap. */
+/** Impairs traffic between nodes, and between clients and nodes. Impairments may overlap. Thread-safe. */
 public interface NetworkControl {
-    /** Why this kind of impairment cannot be had here and how to fix that, or empty when it can. Asked before the run begins. */
+    /** Returns why the impairment is unsupported, with a hint, or empty if it is supported. Called before the run. */
     Optional<String> refusal(LinkImpairment impairment);
 
     /**
-     * Puts the impairment on these links until the answer is closed. Where several are on one link, all are in force.
+     * Applies the impairment to the links until the returned handle is closed. Impairments on the same link stack.
      *
-     * @throws io.schism.nemesis.FaultException when it could not be done; no link is left impaired then
+     * @throws io.schism.nemesis.FaultException on failure, in which case no link is left impaired
      */
     Imposed impose(LinkImpairment impairment, Collection<Link> links);
 
     /**
-     * Lets the nodes at the ends of these links send each other probes, which the software under test never sees, and waits half a second at
-     * most for the answers.
+     * Sends probes between the nodes of these links and waits up to 500 ms for the responses. The system under test
+     * never sees the probes.
      *
-     * @return empty where nodes cannot send any, or only clients are at the other ends
+     * @return the results, or empty if probing is unsupported or all links are client links
      */
     default Optional<ProbeAnswers> probe(Collection<Link> links) {
         return Optional.empty();
     }
 
-    /** What delays and damages packets here, and why that, in words for {@code doctor}; empty where there is only one way. */
+    /**
+     * Describes the packet fault mechanism in use and why it was chosen, for {@code doctor}. Empty if there is no
+     * choice.
+     */
     default Optional<String> means() {
         return Optional.empty();
     }
 
-    /** One impairment in force. */
+    /** An active link impairment. */
     interface Imposed extends AutoCloseable {
-        /** How much traffic it has hit so far: bytes or packets, whichever {@link #unit()} says. */
+        /** Returns the amount of traffic affected so far, measured in {@link #unit()}. */
         long affected();
 
-        /** {@code bytes} or {@code packets}. */
+        /** Returns {@code bytes} or {@code packets}. */
         String unit();
 
-        /** Why it has met no traffic although it is in force beyond doubt, in words; empty when it has, or nobody can tell. */
+        /** Explains why this active impairment saw no traffic. Empty if it saw traffic, or if that is unknown. */
         default Optional<String> idle() {
             return Optional.empty();
         }
 
-        /** Takes this impairment away and leaves all others. Calling it again does nothing. */
+        /** Removes this impairment, leaving others active. Idempotent. */
         @Override
         void close();
     }

@@ -8,29 +8,29 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One member of the cluster, by name; its directory, container and log lines have the same name.
+ * A cluster member, identified by the name that its directory, container and log lines also use.
  *
- * @param name such as {@code n1}; its numbers are compared by value, so {@code n2} comes before {@code n10}
+ * @param name a name such as {@code n1}; embedded numbers sort numerically, so {@code n2} precedes {@code n10}
  */
 public record Node(@JsonValue String name) implements Comparable<Node> {
-    /** Stands for all clients in a {@link Link}; never a member of the cluster. */
+    /** Represents all clients in a {@link Link}. Never a cluster member. */
     public static final Node CLIENTS = new Node("clients");
 
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-    /** Orders texts that hold names of nodes as nodes are ordered. */
+    /** Compares strings that contain node names, sorting embedded numbers numerically. */
     static final Comparator<String> BY_NUMBER =
             Comparator.<String, String>comparing(Node::padded).thenComparing(Comparator.naturalOrder());
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public Node {
         if (!name.matches("[a-z][a-z0-9-]{0,30}")) {
-            throw new IllegalArgumentException(
-                    "node name (" + name + ") must be lower-case letters, digits and dashes, a letter first");
+            throw new IllegalArgumentException("node name (" + name
+                    + ") must start with a letter and contain only lower-case letters, digits and dashes");
         }
     }
 
-    /** {@code n1,n2}. */
+    /** Joins the node names with commas: {@code n1,n2}. */
     public static String names(List<Node> nodes) {
         return nodes.stream().map(Node::name).collect(Collectors.joining(","));
     }

@@ -1,5 +1,6 @@
 package io.schism.nemesis.target;
 
+import io.schism.nemesis.Plurals;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,10 +11,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The answers to probes that nodes sent to each other. A probe needs both directions, so a pair of which one direction is cut does not answer
- * either. Immutable.
+ * The results of probes between nodes. A probe is a round trip, so it fails if either direction is cut. Immutable.
  *
- * @param answers time to the answer by {@code "n1–n2"}, empty when none came
+ * @param answers the round-trip time by node pair ({@code "n1–n2"}), or empty if there was no response
  */
 public record ProbeAnswers(Map<String, Optional<Duration>> answers) {
     public ProbeAnswers {
@@ -22,18 +22,18 @@ public record ProbeAnswers(Map<String, Optional<Duration>> answers) {
         answers = sorted;
     }
 
-    /** The name of a pair of nodes, whichever stands first. */
+    /** Returns the name of the link's node pair, regardless of direction. */
     public static String pair(Link link) {
         boolean ordered = link.from().compareTo(link.to()) < 0;
         return (ordered ? link.from() : link.to()) + "–" + (ordered ? link.to() : link.from());
     }
 
-    /** How many probes were answered. */
+    /** Returns the number of successful probes. */
     public long answered() {
         return answers.values().stream().filter(Optional::isPresent).count();
     }
 
-    /** {@code "0 of 6 probes answered"}, and in what time where some were. */
+    /** Returns a summary such as {@code "0 of 6 probes succeeded"}, with the median round-trip time if there is one. */
     public String sentence() {
         List<Duration> times =
                 answers.values().stream().flatMap(Optional::stream).sorted().toList();
@@ -41,12 +41,12 @@ public record ProbeAnswers(Map<String, Optional<Duration>> answers) {
                 ? ""
                 : String.format(
                         Locale.ROOT,
-                        ", in %.1f ms at the median",
+                        ", median RTT %.1f ms",
                         times.get((times.size() - 1) / 2).toNanos() / 1e6);
-        return times.size() + " of " + answers.size() + " probes answered" + how;
+        return times.size() + " of " + Plurals.count(answers.size(), "probe") + " succeeded" + how;
     }
 
-    /** Milliseconds by pair, for the record; a pair that did not answer has the word {@code silent}. */
+    /** Returns the round-trip time in milliseconds by pair, or {@code silent} for a pair that did not respond. */
     public Map<String, Object> measures() {
         Map<String, Object> measures = new LinkedHashMap<>();
         for (String pair : new ArrayList<>(answers.keySet())) {

@@ -2,36 +2,33 @@ package io.schism.nemesis.target;
 
 import java.util.Optional;
 
-/**
- * Starts, stops and freezes the process of a node. Safe for several threads. A paused process that is killed is dead, not
- * paused.
- */
+/** Starts, stops and pauses node processes. Killing a paused process leaves it dead. Thread-safe. */
 public interface ProcessControl {
-    /** What the process of a node is doing. */
+    /** The state of a node's process. */
     enum State {
         RUNNING,
         PAUSED,
         DEAD
     }
 
-    /** The state, read from the operating system, not remembered. */
+    /** Returns the current state, read from the operating system. */
     State state(Node node);
 
-    /** The process identifier, or empty when it is dead. A new one after a restart proves a kill. */
+    /** Returns the process ID, or empty if the node is dead. A changed ID verifies a restart. */
     Optional<Long> pid(Node node);
 
-    /** SIGKILL; returns when the process is gone. Does nothing when it is dead. */
+    /** Sends SIGKILL and waits for the process to exit. Does nothing if it is dead. */
     void kill(Node node);
 
-    /** SIGTERM; returns when the process is gone, after SIGKILL if it does not go. Does nothing when it is dead. */
+    /** Sends SIGTERM, then SIGKILL if necessary, and waits for the process to exit. Does nothing if it is dead. */
     void terminate(Node node);
 
-    /** Starts the node again on its old data; returns when the process runs, not when it serves. Does nothing when it runs. */
+    /** Starts the node with its existing data, without waiting for it to be ready. Does nothing if it is running. */
     void start(Node node);
 
-    /** SIGSTOP (or the freezer); returns when the process is stopped. */
+    /** Pauses the process with SIGSTOP or the freezer, and waits until it has stopped. */
     void pause(Node node);
 
-    /** SIGCONT (or thaw). Does nothing when it is not paused. */
+    /** Resumes the process with SIGCONT or by thawing it. Does nothing if it is not paused. */
     void resume(Node node);
 }

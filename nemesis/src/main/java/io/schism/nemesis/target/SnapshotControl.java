@@ -2,52 +2,53 @@ package io.schism.nemesis.target;
 
 import java.util.Optional;
 
-/** Saves the state of the system and puts nodes back to it. Safe for several threads. */
+/** Saves snapshots of the system and restores nodes from them. Thread-safe. */
 public interface SnapshotControl {
-    /** Why the state cannot be put back here and how to fix that, or empty when it can. Asked before the run begins. */
+    /** Returns why restoring is unsupported, with a hint, or empty if it is supported. Called before the run. */
     Optional<String> refusal();
 
-    /** Why positions cannot jump ahead when the state is put back, and how to fix that, or empty when they can. Asked before the run begins. */
+    /** Returns why a restore cannot bump the revision, with a hint, or empty if it can. Called before the run. */
     default Optional<String> aheadRefusal() {
-        return Optional.of("this system cannot let positions jump ahead");
+        return Optional.of("this system cannot bump the revision on restore");
     }
 
     /**
-     * How far the state is as the majority sees it now: a number that grows with every write.
+     * Returns the current revision according to a majority. The revision increases with every write.
      *
-     * @throws io.schism.nemesis.FaultException when no majority answers
+     * @throws io.schism.nemesis.FaultException if no majority responds
      */
     long position();
 
     /**
-     * Saves the state of a node that reaches a majority.
+     * Saves a snapshot from a node that can reach a majority.
      *
-     * @throws io.schism.nemesis.FaultException when there was none
+     * @throws io.schism.nemesis.FaultException if there is no such node
      */
     Saved save();
 
     /**
-     * Lays the saved state ready beside the data of a node, which may run: everything that can go wrong goes wrong here, before anything is destroyed.
+     * Stages the snapshot next to the data of a node, which may be running. All error-prone work happens here, before
+     * any data is destroyed.
      *
-     * @param ahead by how much positions jump ahead, so that clients notice that those they know are gone; 0 for not at all
-     * @throws io.schism.nemesis.FaultException when it could not be done; the node's own data is as it was
+     * @param ahead the amount to bump the revision by, so that clients notice that their revisions are gone; 0 for none
+     * @throws io.schism.nemesis.FaultException on failure, leaving the node's data unchanged
      */
     void stage(Saved saved, Node node, long ahead);
 
     /**
-     * Replaces the data of a dead node by the saved state, which was staged there. Put back every node before you start the first one.
+     * Replaces a dead node's data with the staged snapshot. Restore all nodes before starting any of them.
      *
-     * @param ahead as it was staged
-     * @throws io.schism.nemesis.FaultException when it could not be done
+     * @param ahead the revision bump that was passed to {@link #stage}
+     * @throws io.schism.nemesis.FaultException if the data could not be replaced
      */
     void putBack(Saved saved, Node dead, long ahead);
 
-    /** A saved state, kept until it is closed. */
+    /** A snapshot that is kept until closed. */
     interface Saved extends AutoCloseable {
-        /** It holds at least everything up to here. */
+        /** Returns a revision up to which the snapshot contains all writes. */
         long position();
 
-        /** Throws it away. */
+        /** Deletes the snapshot. */
         @Override
         void close();
     }

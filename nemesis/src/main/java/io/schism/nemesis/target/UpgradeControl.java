@@ -3,45 +3,46 @@ package io.schism.nemesis.target;
 import java.util.Optional;
 
 /**
- * Changes the version that nodes run: to the new one, and back where the system can do that. One change at a time: {@link #begin}, then either
- * {@link #commit} or {@link #cancel}, then {@link #end}. Safe for several threads.
+ * Upgrades nodes, and downgrades them if the system supports it. Only one version change runs at a time:
+ * {@link #begin}, then either {@link #commit} or {@link #cancel}, then {@link #end}. Thread-safe.
  */
 public interface UpgradeControl {
-    /** Why there is no other version here and how to fix that, or empty when there is one. Asked before the run begins. */
+    /** Returns why no other version is available, with a hint, or empty if one is. Called before the run. */
     Optional<String> refusal();
 
-    /** What nodes run unless a change is under way. */
+    /** Returns the version that nodes run when no change is in progress. */
     String oldVersion();
 
-    /** The version to change to. Once there is no way back it is the {@link #oldVersion}. */
+    /** Returns the version to change to. Equals {@link #oldVersion} after an irreversible upgrade. */
     String newVersion();
 
-    /** Whether the new version is an earlier one, so that the next change is a downgrade. */
+    /** Returns whether the next change is a downgrade. */
     boolean backwards();
 
-    /** The version a running node says it is, or empty when it does not answer. */
+    /** Returns the version that a running node reports, or empty if it does not respond. */
     Optional<String> version(Node node);
 
     /**
-     * Makes the cluster ready for nodes of the new version.
+     * Prepares the cluster for nodes with the new version.
      *
-     * @throws io.schism.nemesis.FaultException when another change is under way, or the cluster did not get ready; then nothing has changed
+     * @throws io.schism.nemesis.FaultException if another change is in progress or the preparation failed; nothing has
+     *     changed in that case
      */
     void begin();
 
-    /** Lets a dead node run this one of the two versions, on the same data, from its next start on. */
+    /** Sets which of the two versions a dead node runs after its next start. The node keeps its data. */
     void install(Node node, String version);
 
-    /** From now on every node that starts runs the new version, which is the old one of the next change. */
+    /** Makes the new version the default for every node that starts, and the old version of the next change. */
     void commit();
 
     /**
-     * Gives the change up, before nodes that were changed go back to the old version.
+     * Cancels the change. Call this before reverting nodes to the old version.
      *
-     * @throws io.schism.nemesis.FaultException when the cluster does not agree; try again
+     * @throws io.schism.nemesis.FaultException if the cluster rejects the cancellation; the call can be retried
      */
     void cancel();
 
-    /** The change is over, and another one can begin. */
+    /** Ends the change, so that another can begin. */
     void end();
 }

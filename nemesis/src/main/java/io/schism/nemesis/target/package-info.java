@@ -1,4 +1,7 @@
-/** The ports a fault needs. Environments implement them; nothing here knows about processes, containers or proxies. */
+/**
+ * The interfaces (ports) through which faults act on a cluster. Environments implement them with processes, containers
+ * or proxies.
+ */
 @NullMarked
 package io.schism.nemesis.target;
 
