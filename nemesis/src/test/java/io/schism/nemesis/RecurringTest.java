@@ -53,14 +53,14 @@ class RecurringTest {
         Recurring recurring = Recurring.start("failing", PERIOD, round -> {
             if (round == 1) {
                 second.countDown();
-                throw new FaultException("the plug fell out");
+                throw new FaultException("step failed");
             }
             return true;
         });
         second.await();
         recurring.close();
 
-        assertThat(recurring.failure()).get().extracting(Throwable::getMessage).isEqualTo("the plug fell out");
+        assertThat(recurring.failure()).get().extracting(Throwable::getMessage).isEqualTo("step failed");
         assertThat(recurring.rounds()).isEqualTo(1);
     }
 

@@ -42,15 +42,15 @@ class FaultCatalogTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "kil; fault (kil) is not known; take none, all or some of partition, ",
-                "partition:leeder; variant (leeder) of fault partition is not known; take one of halves, random-halves,",
-                "kill,; faults (kill,) has an empty item; write none, all or a list such as partition,kill,pause",
-                "none,kill; faults (none,kill) mixes none with others; it must stand alone",
-                "kill,all; faults (kill,all) mixes all with others; only all,-corrupt-file and the like can be",
-                "none,-kill; faults (none,-kill) mixes none with others; it must stand alone",
-                "all,-kil; fault (kil) is not known; take none, all or some of partition, ",
-                "kill@primary; target (primary) is not known; take one of one, follower, leader",
-                "kill:one@leader; fault (kill:one@leader) says by its variant which nodes are hit; leave @leader out",
+                "kil; fault (kil) is not known; use none, all or any of partition, ",
+                "partition:leeder; variant (leeder) of fault partition is not known; use one of halves, random-halves,",
+                "kill,; faults (kill,) has an empty item; use none, all or a list such as partition,kill,pause",
+                "none,kill; faults (none,kill) mixes none with other faults; use none alone",
+                "kill,all; faults (kill,all) mixes all with other faults; all accepts only exclusions, such as all,-corrupt-file",
+                "none,-kill; faults (none,-kill) mixes none with other faults; use none alone",
+                "all,-kil; fault (kil) is not known; use none, all or any of partition, ",
+                "kill@primary; target (primary) is not known; use one of one, follower, leader",
+                "kill:one@leader; fault (kill:one@leader) already has a target in its variant; remove @leader",
             })
     void saysWhatIsWrongWithAList(String list, String message) {
         assertThatThrownBy(() -> catalog.parse(list))
@@ -89,7 +89,7 @@ class FaultCatalogTest {
     void refusesByNameWhatTheQuorumForbids() {
         assertThatThrownBy(() -> catalog.repertoire(catalog.parse("kill@majority"), controls, Profile.NIGHTLY, true))
                 .hasMessage(
-                        "fault (kill@majority) takes the quorum away and --keep-quorum forbids that; leave one of the two out");
+                        "fault (kill@majority) can break the quorum, which --keep-quorum forbids; remove the fault or the option");
     }
 
     @Test
@@ -97,9 +97,9 @@ class FaultCatalogTest {
         cluster.network().refuse(Set.of("drop"));
 
         assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition"), controls, Profile.NIGHTLY, false))
-                .hasMessage("fault (partition) does not work here: this network has no drop; take --env docker");
+                .hasMessage("fault (partition) is not supported here: this network has no drop; use --env docker");
         assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition@one"), controls, Profile.NIGHTLY, false))
-                .hasMessage("fault (partition@one) does not work here: this network has no drop; take --env docker");
+                .hasMessage("fault (partition@one) is not supported here: this network has no drop; use --env docker");
     }
 
     @Test
@@ -117,11 +117,11 @@ class FaultCatalogTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "packet | delay | dealy | parameter (dealy) of fault 1, packet:delay, is not known; it takes delay, jitter, correlation, links, target, nodes, keepQuorum",
-                "kill | one | target | parameter (target) of fault 1, kill@one, is not known; it takes nodes, keepQuorum",
-                "clock | bump | offfset | parameter (offfset) of fault 1, clock:bump, is not known; it takes offset, target, nodes, keepQuorum",
-                "disk | full | delay | parameter (delay) of fault 1, disk:full, is not known; it takes target, nodes, keepQuorum",
-                "packet | loss | probability | parameter probability (2s) of fault 1, packet:loss, must be a number, more than 0, 1 at most",
+                "packet | delay | dealy | parameter (dealy) of fault 1, packet:delay, is not known; use one of delay, jitter, correlation, links, target, nodes, keepQuorum",
+                "kill | one | target | parameter (target) of fault 1, kill@one, is not known; use one of nodes, keepQuorum",
+                "clock | bump | offfset | parameter (offfset) of fault 1, clock:bump, is not known; use one of offset, target, nodes, keepQuorum",
+                "disk | full | delay | parameter (delay) of fault 1, disk:full, is not known; use one of target, nodes, keepQuorum",
+                "packet | loss | probability | parameter probability (2s) of fault 1, packet:loss, must be a number, more than 0 and at most 1",
                 "corrupt-file | flip-wal | target | parameter target (2s) of fault 1, corrupt-file:flip-wal, must be one of one, follower, leader"
             })
     void refusesAParameterThatIsNotTheVariants(String fault, String variant, String parameter, String message) {
@@ -178,9 +178,8 @@ class FaultCatalogTest {
                 .doesNotContain("partition");
         assertThat(repertoire.leftOut()).extracting(Repertoire.LeftOut::variant).contains("halves");
         assertThat(repertoire.leftOutInWords())
-                .contains("partition, flap: this network has no drop; take --env docker")
-                .anyMatch(
-                        sentence -> sentence.startsWith("disk, corrupt-file, power: it needs control of disks, which"));
+                .contains("partition, flap: this network has no drop; use --env docker")
+                .anyMatch(sentence -> sentence.startsWith("disk, corrupt-file, power: requires disk control, which"));
     }
 
     @Test
@@ -189,8 +188,8 @@ class FaultCatalogTest {
 
         assertThatThrownBy(() -> catalog.repertoire(catalog.parse("partition:halves"), alone, Profile.NIGHTLY, false))
                 .hasMessage(
-                        "fault (partition:halves) does not work here: it needs at least 2 nodes and the cluster has 1;"
-                                + " take --nodes 3");
+                        "fault (partition:halves) is not supported here: requires at least 2 nodes, but the cluster has 1;"
+                                + " use --nodes 3");
     }
 
     @Test
@@ -213,7 +212,7 @@ class FaultCatalogTest {
         assertThat(catalog.families().stream()
                         .flatMap(family -> family.variants().stream())
                         .flatMap(variant -> variant.parameters().stream()))
-                .allMatch(parameter -> parameter.usual().startsWith("drawn") || parameter.accepts(parameter.usual()));
+                .allMatch(parameter -> parameter.usual().startsWith("random") || parameter.accepts(parameter.usual()));
     }
 
     @Test
@@ -231,9 +230,9 @@ class FaultCatalogTest {
         Plan refused = plan("partition", "one");
 
         assertThatThrownBy(() -> catalog.check(unknown, controls))
-                .hasMessageStartingWith("variant (twice) of fault kill is not known; take one of one,");
+                .hasMessageStartingWith("variant (twice) of fault kill is not known; use one of one,");
         assertThatThrownBy(() -> catalog.check(refused, controls))
-                .hasMessage("fault partition@one does not work here: this network has no drop; take --env docker");
+                .hasMessage("fault partition@one is not supported here: this network has no drop; use --env docker");
         catalog.check(plan("kill", "one"), controls);
     }
 
@@ -245,7 +244,7 @@ class FaultCatalogTest {
                 .hasMessage("two fault families have the name kill");
         FaultVariant one = kill.variants().get(0);
         assertThatThrownBy(() -> new FaultFamily("kill", "Kills.", List.of(one, one)))
-                .hasMessage("fault family kill has two variants one");
+                .hasMessage("fault family kill has two variants named one");
     }
 
     private Stream<String> variantsStream(Repertoire repertoire, String fault) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What every fault of the catalog has in common. */
+/** Checks the contract that every fault in the catalog must satisfy. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
 class FaultContractTest {
@@ -71,7 +71,7 @@ class FaultContractTest {
         assertThat(fault.name()).contains("n4");
     }
 
-    /** Red gate: over ports that do nothing a fault either cannot be injected or shows no effect. */
+    /** Seeded-bug test: with no-op ports, a fault must either fail to inject or fail its verification. */
     @ParameterizedTest
     @MethodSource("variants")
     void isNotProvedWhenNothingWasDone(String label) {

@@ -25,7 +25,7 @@ class DamagedFilesTest {
         Healing healing = inject();
 
         assertThat(cluster.processes().state(victim)).isEqualTo(State.DEAD);
-        assertThat(healing.prove().sentence()).endsWith("; n2 runs and does not serve on that");
+        assertThat(healing.prove().sentence()).endsWith("; n2 is running but unhealthy after the corruption");
         assertThat(cluster.processes().state(victim)).isEqualTo(State.RUNNING);
     }
 
@@ -35,7 +35,7 @@ class DamagedFilesTest {
         cluster.processes().failStarts(1);
 
         assertThat(healing.prove().happened()).isTrue();
-        assertThat(healing.prove().sentence()).endsWith("; n2 does not run on that");
+        assertThat(healing.prove().sentence()).endsWith("; n2 is down after the corruption");
         healing.close();
 
         assertThat(cluster.healthy()).isTrue();
@@ -47,15 +47,15 @@ class DamagedFilesTest {
         cluster.processes().slowStarts(started);
         Healing healing = inject();
         FutureTask<Proof> question = new FutureTask<>(healing::prove);
-        Thread asking = new Thread(question, "asking");
+        Thread asking = new Thread(question, "verifier");
         asking.start();
         asking.interrupt();
         asking.join();
 
-        assertThat(healing.prove().sentence()).endsWith("; n2 is still starting on that");
+        assertThat(healing.prove().sentence()).endsWith("; n2 is still starting after the corruption");
 
         started.countDown();
-        assertThat(healing.prove().sentence()).endsWith("; n2 runs and does not serve on that");
+        assertThat(healing.prove().sentence()).endsWith("; n2 is running but unhealthy after the corruption");
         healing.close();
         assertThat(cluster.healthy()).isTrue();
     }

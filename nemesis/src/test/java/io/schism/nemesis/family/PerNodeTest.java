@@ -51,7 +51,7 @@ class PerNodeTest {
         PerNode<Undo> all = PerNode.of(THREE, this::does);
         done.remove(THREE.get(0));
 
-        assertThatThrownBy(all::close).hasMessage("n1 does not follow");
+        assertThatThrownBy(all::close).hasMessage("n1 failed to undo");
         assertThat(done).isEmpty();
         done.addAll(THREE);
         all.close();
@@ -64,7 +64,7 @@ class PerNodeTest {
         done.clear();
 
         assertThatThrownBy(all::close)
-                .hasMessage("n1 does not follow")
+                .hasMessage("n1 failed to undo")
                 .satisfies(failure -> assertThat(failure.getSuppressed()).hasSize(2));
     }
 
@@ -72,7 +72,7 @@ class PerNodeTest {
         done.add(node);
         return () -> {
             if (!done.remove(node)) {
-                throw new FaultException(node + " does not follow");
+                throw new FaultException(node + " failed to undo");
             }
         };
     }
@@ -81,7 +81,7 @@ class PerNodeTest {
         try {
             barrier.await();
         } catch (InterruptedException | java.util.concurrent.BrokenBarrierException e) {
-            throw new FaultException("not together", e);
+            throw new FaultException("the actions did not run concurrently", e);
         }
     }
 

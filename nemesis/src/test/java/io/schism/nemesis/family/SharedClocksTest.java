@@ -109,7 +109,7 @@ class SharedClocksTest {
         return duration.toNanos() / 1e9;
     }
 
-    /** Clocks on the test's time, which stop and continue the process for every change as the real ones do. */
+    /** Clocks driven by the test's fake time. Like the real ones, they stop and resume the process on every change. */
     private final class Recording implements ClockControl {
         private final Map<Node, Skewed> skews = new ConcurrentHashMap<>();
 

@@ -63,15 +63,15 @@ class SharedProcessesTest {
     void aNodeIsBroughtBackAlsoWhenTheWorkOnItWasInterrupted() {
         assertThatThrownBy(() -> holds.whileDead(node, dead -> {
                     Thread.currentThread().interrupt();
-                    throw new FaultException("given up");
+                    throw new FaultException("interrupted");
                 }))
-                .hasMessage("given up");
+                .hasMessage("interrupted");
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(holds.state(node)).isEqualTo(State.RUNNING);
     }
 
-    /** The kernel calls a group without processes, or one that is still freezing, not frozen; whatever starts in it freezes all the same. */
+    /** The kernel reports an empty or still-freezing cgroup as not frozen, but new processes in it still freeze. */
     @Test
     void aNodeThatDoesNotSeemFrozenIsThawedAllTheSame() {
         Hold freeze = holds.freeze(node);
@@ -164,7 +164,10 @@ class SharedProcessesTest {
         assertThat(cluster.healthy()).isTrue();
     }
 
-    /** Whatever is demanded and withdrawn in whatever order: every node is what the strongest demand says, and all run in the end. */
+    /**
+     * Acquires and releases holds at random. Each node must follow its highest-precedence hold, and all must run at the
+     * end.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
     void randomDemandsAreMetAndEndInAHealthyCluster(long seed) {

@@ -27,7 +27,7 @@ class ImpairedLinksTest {
 
         assertThat(proof.happened()).isFalse();
         assertThat(proof.sentence())
-                .isEqualTo("7 packets held on 1 links; 1 of 1 probes answered, in 4.0 ms at the median");
+                .isEqualTo("7 packets blocked on 1 link; 1 of 1 probe succeeded, median RTT 4.0 ms");
     }
 
     @Test
@@ -36,7 +36,7 @@ class ImpairedLinksTest {
                 impaired(Map.of("n1–n2", Optional.empty()), Probing.SILENCE).prove();
 
         assertThat(proof.happened()).isTrue();
-        assertThat(proof.sentence()).isEqualTo("7 packets held on 1 links; 0 of 1 probes answered");
+        assertThat(proof.sentence()).isEqualTo("7 packets blocked on 1 link; 0 of 1 probe succeeded");
         assertThat(proof.measures()).containsEntry("probes", Map.of("n1–n2", "silent"));
     }
 
@@ -71,7 +71,7 @@ class ImpairedLinksTest {
     private static ImpairedLinks impaired(Map<String, Optional<Duration>> answers, Probing probing) {
         NetworkControl network = network(answers);
         return new ImpairedLinks(
-                network.impose(new LinkImpairment.Drop(), List.of(LINK)), "held", List.of(LINK), network, probing);
+                network.impose(new LinkImpairment.Drop(), List.of(LINK)), "blocked", List.of(LINK), network, probing);
     }
 
     private static NetworkControl network(Map<String, Optional<Duration>> answers) {

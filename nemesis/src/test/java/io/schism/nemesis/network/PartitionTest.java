@@ -55,7 +55,7 @@ class PartitionTest {
         Healing healing = fault(Shape.HALVES, cluster).inject();
 
         assertThat(healing.prove().happened()).isFalse();
-        assertThat(healing.prove().sentence()).isEqualTo("0 bytes held on 12 links");
+        assertThat(healing.prove().sentence()).isEqualTo("0 bytes blocked on 12 links");
     }
 
     @Test
@@ -87,8 +87,8 @@ class PartitionTest {
         cluster.network().refuse(Set.of("drop"));
 
         assertThat(halves.refusal(new SimulatedCluster(1).controls()))
-                .contains("it needs at least 2 nodes and the cluster has 1; take --nodes 3");
-        assertThat(halves.refusal(cluster.controls())).contains("this network has no drop; take --env docker");
+                .contains("requires at least 2 nodes, but the cluster has 1; use --nodes 3");
+        assertThat(halves.refusal(cluster.controls())).contains("this network has no drop; use --env docker");
         assertThat(halves.refusal(new SimulatedCluster(2).controls())).isEmpty();
     }
 

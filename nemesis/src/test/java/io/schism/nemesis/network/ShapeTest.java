@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ShapeTest {
-    /** Two sides that do not talk, the first as given. */
+    /** Checks that the links between the two sides are cut in both directions. */
     @ParameterizedTest
     @CsvSource({
         "HALVES, 3, 1 | 2 3",
@@ -53,7 +53,7 @@ class ShapeTest {
         assertThat(cut.links()).isEqualTo(expected);
     }
 
-    /** Only what the first say to the second is lost. */
+    /** Checks that only the links from the first side to the second are cut. */
     @ParameterizedTest
     @CsvSource({
         "ONE_WAY_OUT, 3, 1 | 2 3",

@@ -22,7 +22,7 @@ class MemberViewsTest {
         Proof proof = gone(Map.of(N1, ALL, N2, WITHOUT));
 
         assertThat(proof.happened()).isTrue();
-        assertThat(proof.sentence()).isEqualTo("members were [n1, n2, n3] and are [n1, n2] as known to [n2]");
+        assertThat(proof.sentence()).isEqualTo("members were [n1, n2, n3] and are now [n1, n2] according to [n2]");
     }
 
     @Test
@@ -30,7 +30,7 @@ class MemberViewsTest {
         Proof proof = gone(Map.of(N2, ALL));
 
         assertThat(proof.happened()).isFalse();
-        assertThat(proof.sentence()).isEqualTo("members were [n1, n2, n3] and are [n1, n2, n3] as known to [n2]");
+        assertThat(proof.sentence()).isEqualTo("members were [n1, n2, n3] and are now [n1, n2, n3] according to [n2]");
     }
 
     @Test

@@ -57,7 +57,7 @@ class RestoreSnapshotTest {
         return new RestoreSnapshot(Duration.ZERO, 0, cluster.allControls(), new Snapshots(cluster.operator()));
     }
 
-    /** Those of the simulated cluster, with nodes that fail at one step. */
+    /** Wraps the simulated snapshot control so that chosen nodes fail to stage or restore. */
     private final class Snapshots implements SnapshotControl {
         private final SnapshotControl sound;
 

@@ -27,7 +27,7 @@ class RollingUpgradeTest {
 
         assertThatThrownBy(() -> upgrade().inject())
                 .isInstanceOf(NotNowException.class)
-                .hasMessage("another change of versions is under way");
+                .hasMessage("another version change is in progress");
 
         first.close();
         assertThat(versions()).containsOnly("3.7.4");

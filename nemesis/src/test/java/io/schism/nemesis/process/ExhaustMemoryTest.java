@@ -37,7 +37,7 @@ class ExhaustMemoryTest {
     void provesTheKernelsDeedAndStartsTheNodeAgain() {
         Healing healing = new ExhaustMemory(List.of(second), memory, holds).inject();
 
-        assertThat(healing.prove()).isEqualTo(new Proof(true, "the kernel killed n2 1 times", Map.of("n2", 1L)));
+        assertThat(healing.prove()).isEqualTo(new Proof(true, "n2 was OOM-killed 1 time", Map.of("n2", 1L)));
         healing.close();
         assertThat(cluster.healthy()).isTrue();
     }
@@ -50,7 +50,7 @@ class ExhaustMemoryTest {
                 assertThat(held).isNotNull();
                 assertThatThrownBy(() -> new ExhaustMemory(List.of(first, second), memory, holds).inject())
                         .isInstanceOf(NotNowException.class)
-                        .hasMessageContaining("asks for no memory");
+                        .hasMessageContaining("something else killed or stopped it");
                 assertThat(holds.state(first)).isEqualTo(State.RUNNING);
             }
             assertThat(cluster.healthy()).isTrue();
@@ -101,7 +101,7 @@ class ExhaustMemoryTest {
         };
     }
 
-    /** Squeezes in a way of its own. */
+    /** A memory control that delegates to the given function. */
     private record Squeezing(Function<Node, Squeezed> way) implements MemoryControl {
         @Override
         public Optional<String> refusal() {

@@ -23,7 +23,7 @@ class RollingRestartTest {
             try (Healing rolling =
                     new RollingRestart(List.copyOf(cluster.nodes()), Duration.ofMillis(1), controls).inject()) {
                 while (!rolling.prove().sentence().startsWith("2 of 3")) {
-                    Thread.onSpinWait(); // until the time of the test is over
+                    Thread.onSpinWait(); // bounded by the test timeout
                 }
                 assertThat(rolling.prove().happened()).isTrue();
             }

@@ -95,7 +95,7 @@ class StopFaultsTest {
 
         assertThatThrownBy(injection::get)
                 .cause()
-                .hasMessage("gave up waiting for another fault that is busy with n2")
+                .hasMessage("interrupted while waiting for another fault to release n2")
                 .hasNoSuppressedExceptions();
         assertThat(holds.state(cluster.node(1))).isEqualTo(State.RUNNING);
         release.countDown();
@@ -129,7 +129,7 @@ class StopFaultsTest {
         cluster.processes().start(cluster.node(2));
 
         assertThat(healing.prove().happened()).isFalse();
-        assertThat(healing.prove().sentence()).isEqualTo("pid 1001 of n2 is still there or came back");
+        assertThat(healing.prove().sentence()).isEqualTo("pid 1001 of n2 is still running or was restarted");
     }
 
     @Test
@@ -147,7 +147,7 @@ class StopFaultsTest {
         Fault fault = new KillProcess(false, cluster.nodes(), new SharedProcesses(stubborn, Optional.empty()));
 
         assertThat(org.assertj.core.api.Assertions.catchThrowable(fault::inject))
-                .hasMessage("node n2 should be DEAD and is RUNNING; see its log in the run directory");
+                .hasMessage("node n2 should be DEAD but is RUNNING; see its log in the run directory");
 
         assertThat(cluster.healthy()).isTrue();
     }
@@ -168,7 +168,7 @@ class StopFaultsTest {
         return family.variant(variant).orElseThrow().create(planned, cluster.controls(), new Random(3));
     }
 
-    /** One process that no signal reaches. */
+    /** A process control in which one node survives SIGKILL. */
     private record Stubborn(ProcessControl others, Node node) implements ProcessControl {
         @Override
         public State state(Node which) {

@@ -19,7 +19,7 @@ class BoundedTest {
 
     @Test
     void givesTheAnswer() {
-        assertThat(Bounded.call("asking", LONG, () -> "yes", late::complete)).isEqualTo("yes");
+        assertThat(Bounded.call("probing", LONG, () -> "yes", late::complete)).isEqualTo("yes");
         assertThat(late).isNotDone();
     }
 
@@ -28,7 +28,7 @@ class BoundedTest {
         FaultException refused = new FaultException("refused");
 
         assertThatThrownBy(() -> Bounded.call(
-                        "asking",
+                        "probing",
                         LONG,
                         () -> {
                             throw refused;
@@ -36,22 +36,22 @@ class BoundedTest {
                         tooLate -> {}))
                 .isSameAs(refused);
         assertThatThrownBy(() -> Bounded.call(
-                        "asking",
+                        "probing",
                         LONG,
                         () -> {
                             throw new StackOverflowError("deep");
                         },
                         tooLate -> {}))
                 .isInstanceOf(FaultException.class)
-                .hasMessage("asking broke down: java.lang.StackOverflowError: deep");
+                .hasMessage("probing failed: java.lang.StackOverflowError: deep");
     }
 
     @Test
     void handsOverAnAnswerThatComesTooLate() throws Exception {
         CountDownLatch release = new CountDownLatch(1);
 
-        assertThatThrownBy(() -> Bounded.call("asking", Duration.ofMillis(50), () -> slow(release), late::complete))
-                .hasMessage("asking did not end within 50 ms");
+        assertThatThrownBy(() -> Bounded.call("probing", Duration.ofMillis(50), () -> slow(release), late::complete))
+                .hasMessage("probing timed out after 50 ms");
 
         release.countDown();
         assertThat(late.get(20, TimeUnit.SECONDS)).isEqualTo("late");
@@ -62,15 +62,15 @@ class BoundedTest {
         CountDownLatch release = new CountDownLatch(1);
         Thread.currentThread().interrupt();
 
-        assertThatThrownBy(() -> Bounded.call("asking", LONG, () -> slow(release), late::complete))
-                .hasMessage("asking was interrupted");
+        assertThatThrownBy(() -> Bounded.call("probing", LONG, () -> slow(release), late::complete))
+                .hasMessage("probing was interrupted");
 
         assertThat(Thread.interrupted()).isTrue();
         release.countDown();
         assertThat(late.get(20, TimeUnit.SECONDS)).isEqualTo("late");
     }
 
-    /** Answers whatever interrupts it, as a careless port does. */
+    /** Ignores interrupts and returns once released, like a misbehaving port. */
     private static String slow(CountDownLatch release) {
         while (true) {
             try {

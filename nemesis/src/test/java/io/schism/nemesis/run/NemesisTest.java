@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 class NemesisTest {
     private static final Duration LONG = Duration.ofSeconds(50);
     private static final Duration SHORT = Duration.ofMillis(50);
-    /** Longer than the first measurement takes on a busy machine, so that another one follows. */
+    /** A hold long enough for a second measurement, even on a busy machine. */
     private static final Duration ROOM_FOR_TWO = Duration.ofSeconds(2);
 
     private final SimulatedCluster cluster = new SimulatedCluster(3);
@@ -52,9 +52,8 @@ class NemesisTest {
             assertThat(fault.inForce).hasValue(0);
             assertThat(nemesis.summary().sound()).isTrue();
             assertThat(nemesis.summary().sentence())
-                    .startsWith(
-                            "1 fault: 1 in force, 1 proved, 1 healed, 0 left out; from decision to effect, at the median: ")
-                    .endsWith(" at most)");
+                    .startsWith("1 fault: 1 injected, 1 verified, 1 healed, 0 skipped; median injection latency: ")
+                    .matches(".* \\d+ ms \\(max \\d+ ms\\)");
             assertThat(nemesis.summary().latencies()).containsKey("scripted");
         }
     }
@@ -62,7 +61,7 @@ class NemesisTest {
     @Test
     void aRealPartitionAndARealKillOverlap() {
         FaultCatalog standard = FaultCatalog.standard();
-        // The partition comes first: it is left out where nodes are down already.
+        // Partition first: it would be skipped if its nodes were already down.
         Duration later = Duration.ofSeconds(1);
         Plan plan = new Plan(List.of(
                 new PlannedFault(1, Duration.ZERO, Duration.ofSeconds(2), "partition", "halves", 1, Map.of()),
@@ -91,18 +90,19 @@ class NemesisTest {
 
     @Test
     void redGateWhatAnInjectorThatDoesNothingDidIsNotCountedAsHappened() {
-        fault.onProve = () -> new Proof(false, "0 bytes held on 4 links", Map.of());
+        fault.onProve = () -> new Proof(false, "0 bytes blocked on 4 links", Map.of());
         try (Nemesis nemesis = started(plan(planned(1, "scripted", SHORT)))) {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().proved()).isZero();
-            assertThat(nemesis.summary().whyNone("scripted")).contains("it showed no effect: 0 bytes held on 4 links");
+            assertThat(nemesis.summary().whyNone("scripted"))
+                    .contains("no measurable effect: 0 bytes blocked on 4 links");
             assertThat(kinds(1)).containsExactly(Planned.class, Begun.class, Evidence.class, Healed.class);
             assertThat(fault.inForce).hasValue(0);
         }
     }
 
-    /** Whatever else goes wrong afterwards may be its doing, so it is named first. */
+    /** A partial injection may cause all later problems, so it is listed first. */
     @Test
     void aFaultThatBreaksOffHalfWayIsTheFirstProblemAndNamesItsBeginning() {
         AtomicLong clock = new AtomicLong(5);
@@ -122,7 +122,7 @@ class NemesisTest {
                     .extracting(Problem::kind)
                     .containsExactly(Problem.Kind.HALF_DONE, Problem.Kind.NOT_INJECTED);
             assertThat(nemesis.summary().sentence())
-                    .startsWith("scripted n1 broke off half-way: the disk is full (and 1 more problems)");
+                    .startsWith("scripted n1 was only partially injected: the disk is full (and 1 more problem)");
             assertThat(events)
                     .filteredOn(event ->
                             event.what() instanceof Problem problem && problem.kind() == Problem.Kind.HALF_DONE)
@@ -147,7 +147,7 @@ class NemesisTest {
 
     @Test
     void aFaultThatOthersHideIsHeldUntilTheyEnd() {
-        // Given a fault whose node another one takes down, for longer than a fault without effect is held
+        // Given a fault that another fault masks for longer than the verification grace period
         ScriptedFault hiding = new ScriptedFault("hiding", Impact.down(List.of(cluster.node(1))));
         hiding.onCreate = () -> awaited(() -> fault.inForce.get() > 0);
         fault.onProve = () -> {
@@ -189,7 +189,7 @@ class NemesisTest {
     void aMeasurementThatNeverGivesAnAnswerProvesNothing() {
         AtomicInteger asked = new AtomicInteger();
         fault.onProve = () -> {
-            throw new FaultException("no answer to question " + asked.incrementAndGet());
+            throw new FaultException("no response to attempt " + asked.incrementAndGet());
         };
         NemesisOptions once = new NemesisOptions(LONG, LONG, LONG, Duration.ZERO, Duration.ZERO);
         try (Nemesis nemesis = nemesis(catalog(), once)) {
@@ -198,7 +198,8 @@ class NemesisTest {
             assertThat(nemesis.await(LONG)).isTrue();
 
             assertThat(nemesis.summary().proved()).isZero();
-            assertThat(nemesis.summary().whyNone("scripted")).contains("it showed no effect: no answer to question 3");
+            assertThat(nemesis.summary().whyNone("scripted"))
+                    .contains("no measurable effect: no response to attempt 3");
         }
     }
 
@@ -211,7 +212,7 @@ class NemesisTest {
 
             assertThat(nemesis.summary().problems())
                     .extracting(Problem::sentence)
-                    .containsExactly("scripted n1 did not last until it was healed: n1 is running");
+                    .containsExactly("scripted n1 ended before it was healed: n1 is running");
         }
     }
 
@@ -239,7 +240,7 @@ class NemesisTest {
 
             assertThat(nemesis.summary().problems())
                     .extracting(Problem::sentence)
-                    .containsExactly("scripted n1 did not end within 2000 ms");
+                    .containsExactly("scripted n1 timed out after 2000 ms");
             release.countDown();
             assertThat(nemesis.await(LONG)).isTrue();
             assertThat(kinds(1)).containsExactly(Planned.class, Problem.class, Begun.class, Healed.class);
@@ -279,8 +280,8 @@ class NemesisTest {
 
             assertThat(kinds(1)).containsExactly(Planned.class, Problem.class);
             assertThat(last(2).what())
-                    .isEqualTo(new Skipped(
-                            "with the faults in force it would leave no majority whose data can be trusted"));
+                    .isEqualTo(
+                            new Skipped("together with the active faults it would leave no majority with intact data"));
             release.countDown();
         }
         assertThat(kinds(1)).endsWith(Begun.class, Healed.class);
@@ -300,7 +301,7 @@ class NemesisTest {
 
         assertThat(nemesis.summary().problems())
                 .extracting(Problem::sentence)
-                .containsExactly("scripted n1 did not end within 1000 ms", "nemesis fault 1 did not end within 1 s");
+                .containsExactly("scripted n1 timed out after 1000 ms", "nemesis fault 1 did not stop within 1 s");
         release.countDown();
         assertThat(nemesis.await(LONG)).isTrue();
     }
@@ -340,7 +341,7 @@ class NemesisTest {
                             new Problem(
                                     1,
                                     Problem.Kind.NOT_HEALED,
-                                    "scripted n1 could not be healed: healing scripted n1 broke down: java.lang.IllegalStateException: gone"));
+                                    "scripted n1 could not be healed: healing scripted n1 failed: java.lang.IllegalStateException: gone"));
         }
     }
 
@@ -492,7 +493,7 @@ class NemesisTest {
 
         assertThat(last(2).what())
                 .isEqualTo(new Skipped(
-                        "other faults stop all that it would hit, or are about to, so it might show no effect"));
+                        "other faults already stop its targets or cut its links, which would mask its effect"));
         assertThat(nemesis.summary().sound()).isTrue();
     }
 
@@ -577,7 +578,7 @@ class NemesisTest {
                 latch.await();
                 return;
             } catch (InterruptedException e) {
-                // The port under test ignores interruption; that is the script.
+                // Ignore the interrupt on purpose, like a misbehaving port.
                 Thread.onSpinWait();
             }
         }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
-/** A fault of which every part can be told what to do; it remembers how often it is in force. */
+/** A fault whose steps are scripted by the test. Counts its active injections and healing attempts. */
 final class ScriptedFault implements Fault {
     final AtomicInteger inForce = new AtomicInteger();
     final AtomicInteger closings = new AtomicInteger();
@@ -37,8 +37,8 @@ final class ScriptedFault implements Fault {
     FaultFamily family() {
         return new FaultFamily(
                 family,
-                "Does as told.",
-                List.of(FaultVariant.of("Does as told.").named("any", (planned, nodes, controls, random) -> {
+                "Runs the test's script.",
+                List.of(FaultVariant.of("Runs the test's script.").named("any", (planned, nodes, controls, random) -> {
                     onCreate.run();
                     return this;
                 })));

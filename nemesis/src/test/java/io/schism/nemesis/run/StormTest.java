@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Everything at once, at a hundred times the usual pace: whatever overlaps, all of it is undone and all problems are told. */
+/** Injects all faults at 100 times the usual rate, and checks that every overlapping fault is verified and healed. */
 @Timeout(120)
 class StormTest {
     private final SimulatedCluster cluster = new SimulatedCluster(5);

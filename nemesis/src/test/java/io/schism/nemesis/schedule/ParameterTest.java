@@ -31,8 +31,8 @@ class ParameterTest {
         refuses(SHARE, "much", "probability (much) must be a number, 0 to 1");
         refuses(SHARE, "1.5", "probability (1.5) must be a number, 0 to 1");
         refuses(SHARE, "NaN", "probability (NaN) must be a number, 0 to 1");
-        refuses(DELAY, "50", "delay (50) must be a time such as 500ms");
-        refuses(DELAY, "-50ms", "delay (-50ms) must be a time such as 500ms");
+        refuses(DELAY, "50", "delay (50) must be a duration such as 500ms");
+        refuses(DELAY, "-50ms", "delay (-50ms) must be a duration such as 500ms");
         refuses(BITS, "0", "bits (0) must be a whole number, 1 or more");
         refuses(BITS, "2.5", "bits (2.5) must be a whole number, 1 or more");
         refuses(TARGET, "all", "target (all) must be one of one, leader");

@@ -75,7 +75,7 @@ class PlanTest {
     @Test
     void refusesTwoFaultsWithOneNumber() {
         assertThatThrownBy(() -> Plan.fromMaps(List.of(line(), line())))
-                .hasMessage("two planned faults have the id 1; give each its own");
+                .hasMessage("two planned faults have the id 1; ids must be unique");
     }
 
     private static Map<String, Object> line() {

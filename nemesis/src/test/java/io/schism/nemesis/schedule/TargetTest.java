@@ -61,14 +61,14 @@ class TargetTest {
     @Test
     void refusesAMinorityOfTwo() {
         assertThatThrownBy(() -> Target.MINORITY.draw(nodes(2), Optional::empty, new Random(1)))
-                .hasMessage("target (minority) needs at least 3 nodes, the cluster has 2");
+                .hasMessage("target (minority) needs at least 3 nodes, but the cluster has 2");
     }
 
     @Test
     void listsTheKnownOnes() {
         assertThatThrownBy(() -> Target.parse("primary"))
                 .hasMessage(
-                        "target (primary) is not known; take one of one, follower, leader, minority, random, majority, all");
+                        "target (primary) is not known; use one of one, follower, leader, minority, random, majority, all");
     }
 
     private static List<Node> nodes(int count) {

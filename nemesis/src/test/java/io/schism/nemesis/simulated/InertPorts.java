@@ -34,7 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A cluster whose ports take every order and do nothing, as a chain of rules in the wrong namespace does. */
+/** A cluster whose ports accept every call but do nothing, like firewall rules in the wrong network namespace. */
 public final class InertPorts {
     private final SimulatedCluster cluster;
 
@@ -304,7 +304,7 @@ public final class InertPorts {
 
         @Override
         public String perform(Action action, Node node) {
-            throw new FaultException("no answer");
+            throw new FaultException("no response");
         }
 
         @Override

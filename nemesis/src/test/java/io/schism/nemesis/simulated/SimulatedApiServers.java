@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One process in front of each node. */
+/** Simulates one API server process per node. */
 final class SimulatedApiServers implements ApiServerControl {
     private final Map<Long, State> states = new ConcurrentHashMap<>();
     private final boolean obeys;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Clocks that depart as they are told, one skew a node. */
+/** Simulates clocks with one skew per node. */
 public final class SimulatedClocks implements ClockControl {
     private final Map<Node, Skewed> skews = new ConcurrentHashMap<>();
 
@@ -44,7 +44,7 @@ public final class SimulatedClocks implements ClockControl {
         return skewed == null ? Duration.ZERO : ahead(skewed.monotonic(), skewed.since());
     }
 
-    /** Whether every clock shows the true time. */
+    /** Returns whether no clock is skewed. */
     public boolean allTrue() {
         return skews.isEmpty();
     }

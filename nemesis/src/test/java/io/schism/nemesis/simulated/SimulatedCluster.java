@@ -20,7 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** Nodes n1, n2, … with everything a fault can ask for. The first that runs leads, unless somebody was made leader and runs. */
+/**
+ * An in-memory cluster of nodes n1, n2, … that supports every fault. If the designated leader is not running, the first
+ * running node leads.
+ */
 public final class SimulatedCluster implements ClusterView {
     private final List<Node> nodes;
     private final SimulatedProcesses processes;
@@ -67,7 +70,7 @@ public final class SimulatedCluster implements ClusterView {
         return lost;
     }
 
-    /** From now on the whole cluster is gone for good. */
+    /** Marks the whole cluster as permanently lost. */
     public void lose(String why) {
         lost = Optional.of(why);
     }
@@ -76,7 +79,7 @@ public final class SimulatedCluster implements ClusterView {
         leader = node;
     }
 
-    /** n1 is {@code node(1)}. */
+    /** Returns a node by its one-based number. */
     public Node node(int number) {
         return nodes.get(number - 1);
     }
@@ -97,12 +100,12 @@ public final class SimulatedCluster implements ClusterView {
         return operator;
     }
 
-    /** The targets with nothing but processes and network. */
+    /** Returns only the process and network controls. */
     public Controls controls() {
         return Controls.builder(this, processes, network).build();
     }
 
-    /** The targets with every port there is. */
+    /** Returns all controls. */
     public Controls allControls() {
         return Controls.builder(this, processes, network)
                 .add(FreezeControl.class, freezer)
@@ -118,7 +121,7 @@ public final class SimulatedCluster implements ClusterView {
                 .build();
     }
 
-    /** Only these controls, besides processes and network. */
+    /** Returns the given controls plus the process and network controls. */
     public Controls controls(Set<Control<?>> lent) {
         Controls.Builder some = Controls.builder(this, processes, network);
         lent.forEach(control -> lend(some, control));
@@ -129,7 +132,7 @@ public final class SimulatedCluster implements ClusterView {
         some.add(control.port(), allControls().find(control));
     }
 
-    /** Whether nothing at all is wrong with any node, link, clock, disk or the membership. */
+    /** Returns whether all nodes, links, clocks and disks are healthy and the membership is unchanged. */
     public boolean healthy() {
         return network.clean()
                 && clocks.allTrue()

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Disks of which a full one kills its node; damage stays until the data is thrown away. */
+/** Simulates disks. A full disk kills its node, and corruption persists until the data is deleted. */
 public final class SimulatedDisks implements DiskControl {
     private final SimulatedProcesses processes;
     private final List<Object> impairments = new CopyOnWriteArrayList<>();
@@ -76,7 +76,7 @@ public final class SimulatedDisks implements DiskControl {
         return 4096;
     }
 
-    /** From now on this node does not use its disk. */
+    /** Makes the node stop using its disk. */
     public void leaveUnused(Node node) {
         unused.add(node);
     }
@@ -85,24 +85,24 @@ public final class SimulatedDisks implements DiskControl {
         damaged.remove(node);
     }
 
-    /** Whether its files are damaged. */
+    /** Returns whether the node's files are corrupted. */
     public boolean damaged(Node node) {
         return damaged.contains(node);
     }
 
-    /** How many nodes were damaged at the same time at most. */
+    /** Returns the maximum number of nodes that were corrupted at the same time. */
     public int mostDamaged() {
         return mostDamaged;
     }
 
-    /** Whether no disk has trouble and no file is damaged. */
+    /** Returns whether no disk is impaired and no file is corrupted. */
     public boolean sound() {
         return impairments.isEmpty() && damaged.isEmpty();
     }
 
     private void mustBeDead(Node node) {
         if (processes.state(node) != State.DEAD) {
-            throw new FaultException(node + " must be dead for that");
+            throw new FaultException(node + " must be stopped first");
         }
     }
 }

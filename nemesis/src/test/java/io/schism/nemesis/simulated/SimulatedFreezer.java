@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Freezes nodes. */
+/** Simulates the cgroup freezer. */
 public final class SimulatedFreezer implements FreezeControl {
     private final Set<Node> frozen = ConcurrentHashMap.newKeySet();
     private volatile boolean hidden;
 
-    /** Whether it calls every node not frozen, as the kernel does while a group still freezes or has no process. */
+    /** Sets whether to report every node as not frozen, as the kernel does for an empty or still-freezing cgroup. */
     public void hide(boolean whether) {
         hidden = whether;
     }

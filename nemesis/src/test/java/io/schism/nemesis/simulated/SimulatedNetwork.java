@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Links over which every running node sends a heartbeat to every other, and the clients to every node, whenever somebody looks. */
+/**
+ * Simulates links. On each read of a traffic counter, every running node and the clients send a heartbeat to every
+ * node.
+ */
 public final class SimulatedNetwork implements NetworkControl {
     private static final int HEARTBEAT_BYTES = 100;
 
@@ -28,7 +31,7 @@ public final class SimulatedNetwork implements NetworkControl {
         this.processes = processes;
     }
 
-    /** Refuses impairments of these kinds from now on. */
+    /** Marks the given impairment kinds as unsupported. */
     public void refuse(Set<String> kinds) {
         refused = kinds;
     }
@@ -36,7 +39,7 @@ public final class SimulatedNetwork implements NetworkControl {
     @Override
     public Optional<String> refusal(LinkImpairment impairment) {
         return refused.contains(impairment.kind())
-                ? Optional.of("this network has no " + impairment.kind() + "; take --env docker")
+                ? Optional.of("this network has no " + impairment.kind() + "; use --env docker")
                 : Optional.empty();
     }
 
@@ -47,14 +50,14 @@ public final class SimulatedNetwork implements NetworkControl {
         return imposition;
     }
 
-    /** Whether a message passes now. */
+    /** Returns whether the link currently carries traffic. */
     public boolean passes(Link link) {
         return impositions.stream()
                 .noneMatch(imposition -> imposition.impairment() instanceof LinkImpairment.Drop
                         && imposition.links().contains(link));
     }
 
-    /** Whether nothing is imposed. */
+    /** Returns whether no impairment is active. */
     public boolean clean() {
         return impositions.isEmpty();
     }

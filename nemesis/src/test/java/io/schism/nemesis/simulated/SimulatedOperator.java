@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
-/** Membership, administration and versions; nothing is agreed to without a majority of members that run. */
+/** Simulates membership, administration, upgrades and snapshots. Cluster-wide changes need a running majority. */
 public final class SimulatedOperator implements MembershipControl, AdminControl, UpgradeControl, SnapshotControl {
     private final SimulatedCluster cluster;
     private final List<Node> members;
@@ -59,7 +59,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     public synchronized void remove(Node node) {
         agreed();
         if (!members.remove(node)) {
-            throw new FaultException(node + " is no member");
+            throw new FaultException(node + " is not a member");
         }
     }
 
@@ -69,7 +69,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
             throw new FaultException(node + " was not removed");
         }
         if (cluster.processes().state(node) != State.DEAD) {
-            throw new FaultException(node + " must be dead for that");
+            throw new FaultException(node + " must be stopped first");
         }
         cluster.disks().forget(node);
         return 1 << 20;
@@ -105,7 +105,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
 
     @Override
     public synchronized Node replace(Node member) {
-        // One step: a quorum that is lost in between must not leave it half done.
+        // Must be atomic: losing the quorum midway must not leave the replacement incomplete.
         Node fresh = grow();
         members.remove(member);
         return fresh;
@@ -160,7 +160,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     @Override
     public synchronized void begin() {
         if (changing) {
-            throw new FaultException("another change of versions is under way");
+            throw new FaultException("another version change is in progress");
         }
         agreed();
         changing = true;
@@ -181,7 +181,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     @Override
     public void install(Node node, String version) {
         if (cluster.processes().state(node) != State.DEAD) {
-            throw new FaultException(node + " must be dead for that");
+            throw new FaultException(node + " must be stopped first");
         }
         versions.put(node, version);
     }
@@ -196,7 +196,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
         agreed();
     }
 
-    /** Clients write meanwhile. */
+    /** Advances the revision on every call, to simulate client writes. */
     @Override
     public long position() {
         return writes.getAndAdd(10);
@@ -229,15 +229,15 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     @Override
     public void putBack(Saved saved, Node dead, long ahead) {
         if (!staged.remove(dead)) {
-            throw new FaultException("no snapshot was laid ready on " + dead);
+            throw new FaultException("no snapshot was staged on " + dead);
         }
         if (cluster.processes().state(dead) != State.DEAD) {
-            throw new FaultException(dead + " must be dead for that");
+            throw new FaultException(dead + " must be stopped first");
         }
         writes.set(saved.position() + ahead);
     }
 
-    /** Whether the members are those of the beginning. */
+    /** Returns whether the membership equals the initial one. */
     public synchronized boolean original() {
         return members.stream().sorted().toList().equals(cluster.nodes());
     }
@@ -249,7 +249,7 @@ public final class SimulatedOperator implements MembershipControl, AdminControl,
     private void agreed() {
         long running = members.stream().filter(this::running).count();
         if (running <= members.size() / 2) {
-            throw new FaultException("no quorum: " + running + " of " + members.size() + " members run");
+            throw new FaultException("no quorum: " + running + " of " + members.size() + " members are running");
         }
     }
 }

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * Processes that live, stop and die; every start gives a new pid. Signals to the dead are errors, as careless callers deserve, and
- * so is whatever an interrupted thread asks for, as with ports that wait.
+ * Simulates processes; every start assigns a new pid. Pausing or resuming a dead process throws, to catch careless
+ * callers. So does any action on an interrupted thread, as with real ports that block.
  */
 public final class SimulatedProcesses implements ProcessControl {
     private final Map<Node, State> states = new ConcurrentHashMap<>();
@@ -77,7 +77,7 @@ public final class SimulatedProcesses implements ProcessControl {
     public synchronized void pause(Node node) {
         note("pause", node);
         if (state(node) == State.DEAD) {
-            throw new IllegalStateException("paused the dead " + node);
+            throw new IllegalStateException("cannot pause dead node " + node);
         }
         states.put(node, State.PAUSED);
     }
@@ -86,22 +86,22 @@ public final class SimulatedProcesses implements ProcessControl {
     public synchronized void resume(Node node) {
         note("resume", node);
         if (state(node) == State.DEAD) {
-            throw new IllegalStateException("resumed the dead " + node);
+            throw new IllegalStateException("cannot resume dead node " + node);
         }
         states.put(node, State.RUNNING);
     }
 
-    /** Lets so many starts fail. */
+    /** Makes the next {@code count} starts fail. */
     public synchronized void failStarts(int count) {
         failingStarts = count;
     }
 
-    /** Lets starts take until the latch is open. */
+    /** Blocks starts until the latch opens. */
     public void slowStarts(CountDownLatch until) {
         startable = until;
     }
 
-    /** All calls so far: {@code "kill n1"}. */
+    /** Returns all calls so far, such as {@code "kill n1"}. */
     public synchronized List<String> calls() {
         return List.copyOf(calls);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Processor time and memory; a squeezed node dies at once. */
+/** Simulates CPU and memory limits. A memory limit kills its node immediately. */
 public final class SimulatedResources {
     private final List<Object> inForce = new CopyOnWriteArrayList<>();
     private final SimulatedProcesses processes;
@@ -19,7 +19,7 @@ public final class SimulatedResources {
         this.processes = processes;
     }
 
-    /** Whether nothing is taken from any node. */
+    /** Returns whether no limit is active. */
     public boolean free() {
         return inForce.isEmpty();
     }
