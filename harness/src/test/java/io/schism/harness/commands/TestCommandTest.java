@@ -89,9 +89,9 @@ class TestCommandTest {
                     assertThat(run.err()).doesNotContain("starting");
                 })
                 .satisfiesExactly(
-                        first -> assertThat(first.err()).contains("dealy", "it takes delay, jitter"),
+                        first -> assertThat(first.err()).contains("dealy", "use one of delay, jitter"),
                         second -> assertThat(second.err()).contains("twice", "one, follower"),
-                        third -> assertThat(third.err()).contains("needs at least 2 nodes and the cluster has 1"));
+                        third -> assertThat(third.err()).contains("requires at least 2 nodes, but the cluster has 1"));
     }
 
     private static String line(String fault, String variant, String parameters) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class CombinedCheckerTest {
     private static final List<CheckResult> NO_FINDINGS = List.of();
     private static final List<CheckResult> BROKE_OFF =
-            List.of(CheckResult.unknown("nemesis", "restore a snapshot broke off half-way: the disk is full"));
+            List.of(CheckResult.unknown("nemesis", "restore a snapshot was only partially injected: the disk is full"));
 
     /** The red gate: the write is lost, and nobody destroyed anything. */
     @Test
@@ -33,7 +33,8 @@ class CombinedCheckerTest {
         CheckResult result = judge(List.of(halfDone(25)), BROKE_OFF);
 
         assertThat(result.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(result.reason()).isEqualTo("nemesis: restore a snapshot broke off half-way: the disk is full");
+        assertThat(result.reason())
+                .isEqualTo("nemesis: restore a snapshot was only partially injected: the disk is full");
     }
 
     @Test

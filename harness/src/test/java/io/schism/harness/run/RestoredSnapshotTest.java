@@ -48,7 +48,7 @@ class RestoredSnapshotTest {
                 .extracting(CheckResult::verdict)
                 .containsExactly(Verdict.INVALID);
         assertThat(Files.readString(outcome.directory().resolve("faults.jsonl")))
-                .containsPattern("all nodes were put back from revision [\\d,]+ to a snapshot of revision [\\d,]+");
+                .containsPattern("restored all nodes from revision [\\d,]+ to a snapshot at revision [\\d,]+");
     }
 
     /** The same run without it passes. */

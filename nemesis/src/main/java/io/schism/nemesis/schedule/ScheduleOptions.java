@@ -35,8 +35,8 @@ public record ScheduleOptions(
             throw new IllegalArgumentException("fault interval (" + interval + ") must be positive, such as 5s");
         }
         if (shortestHold.isNegative() || longestHold.compareTo(shortestHold) < 0) {
-            throw new IllegalArgumentException("faults cannot be held from " + shortestHold + " to " + longestHold
-                    + "; give the shorter time first");
+            throw new IllegalArgumentException("the hold range (" + shortestHold + " to " + longestHold
+                    + ") is invalid; give the shorter, non-negative time first");
         }
     }
 

@@ -19,7 +19,7 @@ public enum Target {
     FOLLOWER("one follower", Profile.CALM, 2),
     /** The leader, or any one node if there is no leader. */
     LEADER("the leader", Profile.NIGHTLY, 1),
-    /** As many nodes as the cluster can lose and keep its quorum. */
+    /** The largest set of nodes whose loss keeps the quorum. */
     MINORITY("the largest minority", Profile.NIGHTLY, 3),
     /** Any non-empty set of nodes (Jepsen's {@code nil} target). */
     RANDOM("a random set of nodes", Profile.STORM, 1),

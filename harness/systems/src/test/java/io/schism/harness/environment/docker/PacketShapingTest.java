@@ -150,7 +150,7 @@ class PacketShapingTest {
 
             assertThat(reach.answers()).hasSize(2).containsEntry("n1–n2", Optional.empty());
             assertThat(reach.answered()).isEqualTo(1);
-            assertThat(reach.sentence()).startsWith("1 of 2 probes answered, in ");
+            assertThat(reach.sentence()).startsWith("1 of 2 probes succeeded, median RTT ");
             assertThat(cut.affected()).isPositive();
         }
     }
