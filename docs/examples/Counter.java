@@ -6,24 +6,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node for the workloads g-counter and pn-counter: additions at any node make one sum.
+ * A node for the g-counter and pn-counter workloads: increments on any node converge to one sum.
  *
- * <pre>./schism test --system maelstrom --binary java --arg docs/examples/Counter.java --workload pn-counter --nodes 3</pre>
+ * <pre>
+ * ./schism test --system maelstrom --binary java --arg docs/examples/Counter.java --workload pn-counter --nodes 3
+ * </pre>
  *
- * <p>Every node keeps its own additions apart, and tells the others its total. A total that arrives twice, late or out of order does no harm, because each
- * comes with a version and only a newer one counts. With {@code --arg increments} it tells only what was added since the last message. That is shorter, and
- * right as long as every message arrives exactly once. Totals are only in memory: a node that is killed forgets its own.
+ * <p>Each node tracks its own total and gossips it to its peers. Totals are versioned and the highest version wins, so
+ * duplicated, delayed or reordered messages are harmless. With {@code --arg increments}, a node sends only the delta
+ * since its last message, which is correct only if every message is delivered exactly once. Totals are not persisted,
+ * so a killed node loses its own.
  *
- * <p>The JDK has no parser for JSON, and these messages are simple enough for a pattern.
+ * <p>The JDK has no JSON parser, and these messages are simple enough for a regular expression.
  */
 public class Counter {
     private static final Pattern FIELD = Pattern.compile("\"(\\w+)\"\\s*:\\s*(?:\"([^\"]*)\"|(-?\\d+))");
 
     private final Map<String, Total> totals = new ConcurrentHashMap<>();
     private final boolean increments;
-    private long told;
-    private String me = "";
-    private String[] others = {};
+    private long lastSentSum;
+    private String nodeId = "";
+    private String[] nodeIds = {};
 
     private record Total(long sum, long version) {}
 
@@ -48,15 +51,15 @@ public class Counter {
         }
         switch (fields.get("type")) {
             case "init" -> {
-                me = fields.get("node_id");
-                others = line.replaceAll(".*\"node_ids\"\\s*:\\s*\\[([^]]*)].*", "$1").replaceAll("[\"\\s]", "").split(",");
-                totals.put(me, new Total(0, System.nanoTime()));
-                new Thread(this::tellOthers).start();
+                nodeId = fields.get("node_id");
+                nodeIds = line.replaceAll(".*\"node_ids\"\\s*:\\s*\\[([^]]*)].*", "$1").replaceAll("[\"\\s]", "").split(",");
+                totals.put(nodeId, new Total(0, System.nanoTime()));
+                new Thread(this::gossip).start();
                 reply(fields, "\"type\":\"init_ok\"");
             }
             case "add" -> {
-                Total before = totals.get(me);
-                totals.put(me, new Total(before.sum + Long.parseLong(fields.get("delta")), before.version + 1));
+                Total before = totals.get(nodeId);
+                totals.put(nodeId, new Total(before.sum + Long.parseLong(fields.get("delta")), before.version + 1));
                 reply(fields, "\"type\":\"add_ok\"");
             }
             case "read" -> {
@@ -64,23 +67,23 @@ public class Counter {
                 reply(fields, "\"type\":\"read_ok\",\"value\":" + sum);
             }
             case "total" -> {
-                Total news = new Total(Long.parseLong(fields.get("sum")), Long.parseLong(fields.get("version")));
-                totals.merge(fields.get("src"), news, increments
+                Total received = new Total(Long.parseLong(fields.get("sum")), Long.parseLong(fields.get("version")));
+                totals.merge(fields.get("src"), received, increments
                         ? (old, now) -> new Total(old.sum + now.sum, now.version)
                         : (old, now) -> now.version > old.version ? now : old);
             }
-            default -> System.err.println("unknown: " + line);
+            default -> System.err.println("unsupported message: " + line);
         }
     }
 
-    private void tellOthers() {
+    private void gossip() {
         while (true) {
             synchronized (this) {
-                Total own = totals.get(me);
-                long sum = increments ? own.sum - told : own.sum;
-                told = own.sum;
-                for (String other : others) {
-                    if (!other.equals(me)) {
+                Total own = totals.get(nodeId);
+                long sum = increments ? own.sum - lastSentSum : own.sum;
+                lastSentSum = own.sum;
+                for (String other : nodeIds) {
+                    if (!other.equals(nodeId)) {
                         send(other, "\"type\":\"total\",\"sum\":" + sum + ",\"version\":" + own.version);
                     }
                 }
@@ -98,6 +101,6 @@ public class Counter {
     }
 
     private void send(String dest, String body) {
-        System.out.println("{\"src\":\"" + me + "\",\"dest\":\"" + dest + "\",\"body\":{" + body + "}}");
+        System.out.println("{\"src\":\"" + nodeId + "\",\"dest\":\"" + dest + "\",\"body\":{" + body + "}}");
     }
 }

@@ -1,17 +1,17 @@
 #!/usr/bin/env python3
-"""Raft in one file: a linearizable key-value store for the workload lin-kv.
+"""Raft in one file: a linearizable key-value store for the lin-kv workload.
 
     ./schism test --system maelstrom --binary docs/examples/raft.py --workload lin-kv --nodes 3
 
-It follows "In Search of an Understandable Consensus Algorithm" by Ongaro and Ousterhout; the section numbers are those of the
-extended version. Left out: snapshots (section 7) and changes of membership (section 6).
+Follows "In Search of an Understandable Consensus Algorithm" by Ongaro and Ousterhout; section numbers refer to the
+extended version. Snapshots (section 7) and membership changes (section 6) are not implemented.
 
-Each of these arguments switches one mistake on. Which faults does it take until a client notices?
+Each of these arguments enables a seeded bug. Which faults does it take to expose each one?
 
-    --arg stale-reads   the leader answers reads from its own memory and asks nobody
-    --arg eager         the leader answers as soon as it has written an entry, without a majority
-    --arg forgetful     nothing is written to disk, so a node that was killed forgets what it promised
-    --arg twice         a request that arrives twice is carried out twice
+    --arg stale-reads   the leader serves reads from its local state without contacting a quorum
+    --arg eager         the leader commits an entry as soon as it has written it, without a quorum
+    --arg forgetful     nothing is persisted, so a killed node loses its term, vote and log
+    --arg twice         requests are not deduplicated, so a duplicate is applied twice
 """
 import json
 import os
@@ -22,9 +22,9 @@ import threading
 import time
 
 HEARTBEAT = 0.1
-ELECTION = (0.5, 1.0)
+ELECTION_TIMEOUT = (0.5, 1.0)
 
-mistakes = set(sys.argv[1:])
+bugs = set(sys.argv[1:])
 inbox = queue.Queue()
 
 
@@ -33,20 +33,20 @@ def send(src, dest, body):
 
 
 class Store:
-    """The state machine: entries of the log are applied to it in order (section 5.3)."""
+    """The state machine, to which log entries are applied in order (section 5.3)."""
 
     def __init__(self):
         self.values = {}
-        self.answered = {}  # by client, the number of its last request and the answer
+        self.last_response = {}  # by client: the msg_id of its last request and the response
 
     def apply(self, client, request):
-        number, answer = self.answered.get(client, (0, None))
-        if request["msg_id"] > number or "twice" in mistakes:
-            answer = self.answer(request)
-            self.answered[client] = (request["msg_id"], answer)
-        return {**answer, "in_reply_to": request["msg_id"]}
+        last_msg_id, response = self.last_response.get(client, (0, None))
+        if request["msg_id"] > last_msg_id or "twice" in bugs:
+            response = self.execute(request)
+            self.last_response[client] = (request["msg_id"], response)
+        return {**response, "in_reply_to": request["msg_id"]}
 
-    def answer(self, request):
+    def execute(self, request):
         key = request["key"]
         if request["type"] == "write":
             self.values[key] = request["value"]
@@ -66,11 +66,11 @@ class Node:
         self.me = me
         self.peers = peers
         self.majority = (len(peers) + 1) // 2 + 1
-        # What must survive a crash (figure 2, persistent state). The first entry is never used, so that indexes begin at 1.
+        # Persistent state (figure 2). The first entry is a placeholder, so that log indexes start at 1.
         self.term = 0
         self.vote = None
         self.log = [{"term": 0}]
-        # What need not.
+        # Volatile state.
         self.role = "follower"
         self.leader = None
         self.votes = set()
@@ -81,18 +81,18 @@ class Node:
         self.store = Store()
         self.journal = None
         self.recover()
-        self.wait_for_leader()
+        self.reset_election_timer()
 
     # --- disk ---
 
     def recover(self):
         path = os.path.join(os.environ.get("SCHISM_DATA", "/tmp"), "raft.journal")
-        if "SCHISM_DATA" not in os.environ or "forgetful" in mistakes:
+        if "SCHISM_DATA" not in os.environ or "forgetful" in bugs:
             path = os.devnull
         if os.path.isfile(path):
             with open(path) as lines:
                 for line in lines:
-                    if line.endswith("\n"):  # a crash may tear the last line, of which nobody was told
+                    if line.endswith("\n"):  # a crash may leave a torn last line, which was never acknowledged
                         self.replay(json.loads(line))
         self.journal = open(path, "a")
 
@@ -104,7 +104,7 @@ class Node:
             self.log.append(record["entry"])
 
     def write(self, record):
-        """Nothing is promised to anybody before it is written."""
+        """Persists a record. Must be called before any message that depends on it is sent."""
         self.journal.write(json.dumps(record) + "\n")
         self.journal.flush()
 
@@ -113,38 +113,38 @@ class Node:
         self.log.append(entry)
         self.write({"index": index, "entry": entry})
 
-    def remember(self, term, vote):
+    def persist_vote(self, term, vote):
         self.term, self.vote = term, vote
         self.write({"term": term, "vote": vote})
 
     # --- elections (section 5.2) ---
 
-    def wait_for_leader(self):
-        self.deadline = time.monotonic() + random.uniform(*ELECTION)
+    def reset_election_timer(self):
+        self.deadline = time.monotonic() + random.uniform(*ELECTION_TIMEOUT)
 
-    def follow(self, term):
+    def become_follower(self, term):
         self.role = "follower"
         self.votes = set()
         if term > self.term:
             self.leader = None
-            self.remember(term, None)
+            self.persist_vote(term, None)
 
-    def stand(self):
+    def start_election(self):
         self.role = "candidate"
         self.leader = None
-        self.remember(self.term + 1, self.me)
+        self.persist_vote(self.term + 1, self.me)
         self.votes = {self.me}
-        self.wait_for_leader()
-        self.tell_all({"type": "request_vote", "last": len(self.log) - 1, "last_term": self.log[-1]["term"]})
+        self.reset_election_timer()
+        self.send_to_peers({"type": "request_vote", "last": len(self.log) - 1, "last_term": self.log[-1]["term"]})
         self.count_votes()
 
     def on_request_vote(self, peer, body):
         up_to_date = (body["last_term"], body["last"]) >= (self.log[-1]["term"], len(self.log) - 1)  # section 5.4.1
         granted = body["term"] == self.term and self.vote in (None, peer) and up_to_date
         if granted:
-            self.remember(self.term, peer)
-            self.wait_for_leader()
-        self.tell(peer, {"type": "vote", "granted": granted})
+            self.persist_vote(self.term, peer)
+            self.reset_election_timer()
+        self.send_to_peer(peer, {"type": "vote", "granted": granted})
 
     def on_vote(self, peer, body):
         if self.role == "candidate" and body["term"] == self.term and body["granted"]:
@@ -157,7 +157,7 @@ class Node:
             self.leader = self.me
             self.next = {peer: len(self.log) for peer in self.peers}
             self.match = {peer: 0 for peer in self.peers}
-            self.append(len(self.log), {"term": self.term})  # an empty entry commits those of earlier terms (section 8)
+            self.append(len(self.log), {"term": self.term})  # a no-op commits entries of earlier terms (section 8)
             self.replicate()
 
     # --- the log (section 5.3) ---
@@ -165,33 +165,33 @@ class Node:
     def replicate(self):
         self.deadline = time.monotonic() + HEARTBEAT
         for peer in self.peers:
-            before = self.next[peer] - 1
-            self.tell(peer, {
+            prev = self.next[peer] - 1
+            self.send_to_peer(peer, {
                 "type": "append",
-                "before": before,
-                "before_term": self.log[before]["term"],
-                "entries": self.log[before + 1:before + 101],
+                "prev": prev,
+                "prev_term": self.log[prev]["term"],
+                "entries": self.log[prev + 1:prev + 101],
                 "commit": self.commit,
             })
-        self.advance()
+        self.advance_commit()
 
     def on_append(self, peer, body):
         if body["term"] < self.term:
-            self.tell(peer, {"type": "appended", "match": 0, "ok": False})
+            self.send_to_peer(peer, {"type": "appended", "match": 0, "ok": False})
             return
-        self.follow(body["term"])
+        self.become_follower(body["term"])
         self.leader = peer
-        self.wait_for_leader()
-        before = body["before"]
-        ok = before < len(self.log) and self.log[before]["term"] == body["before_term"]
+        self.reset_election_timer()
+        prev = body["prev"]
+        ok = prev < len(self.log) and self.log[prev]["term"] == body["prev_term"]
         if ok:
-            for index, entry in enumerate(body["entries"], before + 1):
+            for index, entry in enumerate(body["entries"], prev + 1):
                 if index >= len(self.log) or self.log[index]["term"] != entry["term"]:
                     self.append(index, entry)
-            match = before + len(body["entries"])
+            match = prev + len(body["entries"])
             self.commit = max(self.commit, min(body["commit"], match))
             self.apply()
-        self.tell(peer, {"type": "appended", "match": match if ok else min(before, len(self.log)) - 1, "ok": ok})
+        self.send_to_peer(peer, {"type": "appended", "match": match if ok else min(prev, len(self.log)) - 1, "ok": ok})
 
     def on_appended(self, peer, body):
         if self.role != "leader" or body["term"] != self.term:
@@ -199,14 +199,14 @@ class Node:
         if body["ok"]:
             self.match[peer] = max(self.match[peer], body["match"])
             self.next[peer] = self.match[peer] + 1
-            self.advance()
+            self.advance_commit()
         else:
             self.next[peer] = max(self.match[peer], body["match"], 0) + 1
 
-    def advance(self):
-        """Commits what a majority has, but only up to an entry of the leader's own term (section 5.4.2)."""
-        have = sorted([len(self.log) - 1, *self.match.values()], reverse=True)
-        index = have[0 if "eager" in mistakes else self.majority - 1]
+    def advance_commit(self):
+        """Commits up to the last entry that is on a majority, if it is from the current term (section 5.4.2)."""
+        indexes = sorted([len(self.log) - 1, *self.match.values()], reverse=True)
+        index = indexes[0 if "eager" in bugs else self.majority - 1]
         if index > self.commit and self.log[index]["term"] == self.term:
             self.commit = index
             self.apply()
@@ -216,29 +216,29 @@ class Node:
             self.applied += 1
             entry = self.log[self.applied]
             if "client" in entry:
-                answer = self.store.apply(entry["client"], entry["request"])
+                response = self.store.apply(entry["client"], entry["request"])
                 if self.role == "leader":
-                    send(self.me, entry["client"], answer)
+                    send(self.me, entry["client"], response)
 
     # --- messages ---
 
-    def tell(self, peer, body):
+    def send_to_peer(self, peer, body):
         send(self.me, peer, {**body, "term": self.term})
 
-    def tell_all(self, body):
+    def send_to_peers(self, body):
         for peer in self.peers:
-            self.tell(peer, body)
+            self.send_to_peer(peer, body)
 
     def on_client(self, message):
         client, request = message["src"], message["body"]
         if self.role == "leader":
-            if request["type"] == "read" and "stale-reads" in mistakes:
-                send(self.me, client, {**self.store.answer(request), "in_reply_to": request["msg_id"]})
+            if request["type"] == "read" and "stale-reads" in bugs:
+                send(self.me, client, {**self.store.execute(request), "in_reply_to": request["msg_id"]})
                 return
             self.append(len(self.log), {"term": self.term, "client": client, "request": request})
             self.replicate()
         elif self.leader:
-            send(client, self.leader, request)  # as if the client had asked the leader
+            send(client, self.leader, request)  # forward under the client's name, so the leader responds directly
         else:
             error = {"type": "error", "code": 11, "text": "no leader", "in_reply_to": request["msg_id"]}
             send(self.me, client, error)
@@ -249,7 +249,7 @@ class Node:
             self.on_client(message)
             return
         if body["term"] > self.term:
-            self.follow(body["term"])
+            self.become_follower(body["term"])
         getattr(self, "on_" + body["type"])(message["src"], body)
 
     def run(self):
@@ -260,7 +260,7 @@ class Node:
                 if self.role == "leader":
                     self.replicate()
                 else:
-                    self.stand()
+                    self.start_election()
 
 
 def read_input():

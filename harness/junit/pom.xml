@@ -9,7 +9,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>junit</artifactId>
-  <description>Consistency tests of your own system as JUnit tests.</description>
+  <description>JUnit extension that runs consistency tests against your own system.</description>
 
   <dependencies>
     <dependency>
@@ -17,7 +17,7 @@
       <artifactId>harness</artifactId>
       <version>${project.version}</version>
       <exclusions>
-        <!-- Only Schism's own systems need them, and they would meet the versions of the project that uses this. -->
+        <!-- Only the built-in systems need these, and they could conflict with the user's own versions. -->
         <exclusion>
           <groupId>org.apache.ratis</groupId>
           <artifactId>*</artifactId>
@@ -26,7 +26,7 @@
           <groupId>io.etcd</groupId>
           <artifactId>*</artifactId>
         </exclusion>
-        <!-- Where logs go is for the project to choose that uses this. -->
+        <!-- The user's project chooses the SLF4J binding. -->
         <exclusion>
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-simple</artifactId>
@@ -34,7 +34,7 @@
       </exclusions>
     </dependency>
     <dependency>
-      <!-- The project that uses this brings its own. -->
+      <!-- Provided by the user's project. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>

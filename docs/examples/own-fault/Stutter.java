@@ -13,18 +13,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A fault of one's own: a node stops five times for a moment, as under a struggling garbage collector. */
+/** A custom fault that briefly pauses a node five times, like a series of long GC pauses. */
 public record Stutter(Node node, SharedProcesses processes) implements Fault {
-    /** Named in META-INF/services. */
+    /** Registered in META-INF/services. */
     public static class Provider implements FaultProvider {
         @Override
         public List<FaultFamily> families() {
-            List<FaultVariant> variants = FaultVariant.of("Stops %s five times for 200 ms.")
-                    .provedBy("the state of the process")
+            List<FaultVariant> variants = FaultVariant.of("Pauses %s five times for 200 ms.")
+                    .provedBy("the process state")
                     .momentary()
                     .forEach(List.of(Target.ONE, Target.LEADER),
                             (planned, nodes, controls, random) -> new Stutter(nodes.get(0), controls.processes()));
-            return List.of(new FaultFamily("stutter", "Stops a node again and again.", variants));
+            return List.of(new FaultFamily("stutter", "Pauses a node repeatedly.", variants));
         }
     }
 
@@ -40,15 +40,15 @@ public record Stutter(Node node, SharedProcesses processes) implements Fault {
 
     @Override
     public Healing inject() {
-        int seen = 0;
+        int observedPauses = 0;
         for (int i = 0; i < 5; i++) {
             try (SharedProcesses.Hold paused = processes.pause(node)) {
                 Polling.sleep(Duration.ofMillis(200));
-                seen += processes.stopped(node) ? 1 : 0;
+                observedPauses += processes.stopped(node) ? 1 : 0;
             }
             Polling.sleep(Duration.ofMillis(50));
         }
-        Proof proof = new Proof(seen > 0, node + " was seen stopped " + seen + " times", Map.of());
-        return Healing.of(() -> proof, () -> {}); // nothing is left to undo
+        Proof proof = new Proof(observedPauses > 0, node + " was paused " + observedPauses + " of 5 times", Map.of());
+        return Healing.of(() -> proof, () -> {}); // the node has already resumed, so there is nothing to heal
     }
 }

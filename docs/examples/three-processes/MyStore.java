@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** How Schism starts the nodes of the store, and how it talks to them. */
+/** Tells Schism how to start the nodes of the store and how to connect to them. */
 public class MyStore extends ProcessCluster {
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
@@ -46,12 +46,12 @@ public class MyStore extends ProcessCluster {
             try {
                 String request = operation + " " + arguments.stream().map(String::valueOf).collect(Collectors.joining(" "));
                 new PrintStream(socket.getOutputStream(), true).println(request);
-                String answer = new BufferedReader(new InputStreamReader(socket.getInputStream())).readLine();
-                if (answer == null) throw new IOException("the connection was closed");
-                return operation.equals("cas") ? (Object) Boolean.valueOf(answer) : answer.equals("null") ? null : operation.equals("read") ? Long.valueOf(answer) : null;
-            } catch (Exception unknown) {
+                String response = new BufferedReader(new InputStreamReader(socket.getInputStream())).readLine();
+                if (response == null) throw new IOException("the connection was closed");
+                return operation.equals("cas") ? (Object) Boolean.valueOf(response) : response.equals("null") ? null : operation.equals("read") ? Long.valueOf(response) : null;
+            } catch (Exception e) {
                 close();
-                throw unknown; // nobody knows whether it took effect
+                throw e; // indeterminate: the request may have taken effect
             }
         }
 
@@ -62,7 +62,7 @@ public class MyStore extends ProcessCluster {
                 socket = new Socket(address[0], Integer.parseInt(address[1]));
                 socket.setSoTimeout(1000);
             } catch (ConnectException refused) {
-                throw new NotAppliedException(refused.getMessage()); // certain: nothing was sent
+                throw new NotAppliedException(refused.getMessage()); // definite failure: nothing was sent
             }
         }
 

@@ -13,29 +13,31 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One node of a replicated store, as a program of its own. The first node leads: it takes all writes and copies them to the others a little later. Its mistake:
- * every node answers reads from its own copy. With MENDED=true they ask the leader.
- * Arguments: number, port for clients, port for nodes, addresses of all nodes.
+ * A node of a replicated store, run as a separate process. The first node is the leader: it accepts all writes and
+ * replicates them asynchronously. The seeded bug is that every node serves reads from its local replica. With
+ * FIXED=true, followers forward reads to the leader.
+ *
+ * <p>Arguments: node number, client port, peer port, addresses of all nodes.
  */
 public class StoreNode {
-    static final boolean MENDED = Boolean.parseBoolean(System.getenv("MENDED"));
+    static final boolean FIXED = Boolean.parseBoolean(System.getenv("FIXED"));
     static final Map<String, String> DATA = new ConcurrentHashMap<>();
-    static boolean leads;
+    static boolean isLeader;
     static List<String> nodes;
 
-    public static void main(String[] words) throws IOException {
-        leads = words[0].equals("1");
-        nodes = List.of(words[3].split(","));
-        System.out.println("node " + words[0] + (leads ? " leads" : " follows") + " in term 1");
-        CompletableFuture.runAsync(() -> serve(Integer.parseInt(words[2]), true));
-        serve(Integer.parseInt(words[1]), false);
+    public static void main(String[] args) throws IOException {
+        isLeader = args[0].equals("1");
+        nodes = List.of(args[3].split(","));
+        System.out.println("node " + args[0] + (isLeader ? " leads" : " follows") + " in term 1");
+        CompletableFuture.runAsync(() -> serve(Integer.parseInt(args[2]), true));
+        serve(Integer.parseInt(args[1]), false);
     }
 
-    static void serve(int port, boolean fromNodes) {
+    static void serve(int port, boolean fromPeer) {
         try (ServerSocket server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress())) {
             while (true) {
                 Socket socket = server.accept();
-                new Thread(() -> talk(socket, fromNodes)).start();
+                new Thread(() -> handle(socket, fromPeer)).start();
             }
         } catch (IOException e) {
             e.printStackTrace();
@@ -43,15 +45,15 @@ public class StoreNode {
         }
     }
 
-    static void talk(Socket socket, boolean fromNode) {
+    static void handle(Socket socket, boolean fromPeer) {
         try (socket; var in = new BufferedReader(new InputStreamReader(socket.getInputStream()))) {
             PrintStream out = new PrintStream(socket.getOutputStream(), true);
             for (String line = in.readLine(); line != null; line = in.readLine()) {
-                boolean here = leads || fromNode || line.startsWith("read") && !MENDED;
-                out.println(here ? apply(line.split(" ")) : ask(nodes.get(0), line));
+                boolean local = isLeader || fromPeer || line.startsWith("read") && !FIXED;
+                out.println(local ? apply(line.split(" ")) : call(nodes.get(0), line));
             }
         } catch (IOException e) {
-            // The other side learns it from the closed connection: nobody knows whether the request took effect.
+            // The caller sees a closed connection and must treat the request as indeterminate.
         }
     }
 
@@ -66,14 +68,14 @@ public class StoreNode {
                 return DATA.getOrDefault(key, "null");
             }
         }
-        if (leads) {
+        if (isLeader) {
             String copy = "copy " + key + " " + DATA.get(key);
             CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS).execute(() -> {
                 for (String node : nodes.subList(1, nodes.size())) {
                     try {
-                        ask(node, copy);
-                    } catch (IOException lost) {
-                        System.out.println("not copied to " + node + ": " + lost);
+                        call(node, copy);
+                    } catch (IOException e) {
+                        System.out.println("cannot replicate to " + node + ": " + e);
                     }
                 }
             });
@@ -81,25 +83,25 @@ public class StoreNode {
         return "true";
     }
 
-    /** One connection for each node and thread, opened anew after an error. */
-    static final ThreadLocal<Map<String, Socket>> OPEN = ThreadLocal.withInitial(HashMap::new);
+    /** One connection per node and thread, reopened after an error. */
+    static final ThreadLocal<Map<String, Socket>> CONNECTIONS = ThreadLocal.withInitial(HashMap::new);
 
-    static String ask(String node, String line) throws IOException {
-        Socket socket = OPEN.get().get(node);
+    static String call(String node, String line) throws IOException {
+        Socket socket = CONNECTIONS.get().get(node);
         try {
             if (socket == null) {
                 String[] address = node.split(":");
                 socket = new Socket(address[0], Integer.parseInt(address[1]));
                 socket.setSoTimeout(1000);
-                OPEN.get().put(node, socket);
+                CONNECTIONS.get().put(node, socket);
             }
             new PrintStream(socket.getOutputStream(), true).println(line);
-            String answer = new BufferedReader(new InputStreamReader(socket.getInputStream())).readLine();
-            if (answer == null) throw new IOException("no answer from " + node);
-            return answer;
+            String response = new BufferedReader(new InputStreamReader(socket.getInputStream())).readLine();
+            if (response == null) throw new IOException("no response from " + node);
+            return response;
         } catch (IOException e) {
             if (socket != null) socket.close();
-            OPEN.get().remove(node);
+            CONNECTIONS.get().remove(node);
             throw e;
         }
     }

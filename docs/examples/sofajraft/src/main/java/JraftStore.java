@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** How Schism starts the nodes of the store, and how it talks to them. */
+/** Tells Schism how to start the nodes of the store and how to connect to them. */
 public class JraftStore extends ProcessCluster {
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) {
-        // RocksDB unpacks a library into the temporary folder; a node that is killed would leave it there.
+        // RocksDB extracts a native library into java.io.tmpdir, and a killed node would leave it behind.
         return List.of("java", "-Xmx128m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + node.data(), "-cp", classPath(), "StoreNode",
                 "" + node.clientPort(), "" + node.peerPorts().get(0), node.reachedAt(), node.joins() ? "" : addresses(all), node.data());
     }
 
-    /** {@link StoreNode} says what they mean. */
+    /** Returns the default settings; {@link StoreNode} documents them. */
     @Override
     protected Map<String, String> settings() {
         return Map.of("read", "index", "election-ms", "3000");
@@ -42,31 +42,31 @@ public class JraftStore extends ProcessCluster {
         return Map.of("leader", "leads in term (?<term>\\d+)", "follower", "follows in term (?<term>\\d+)");
     }
 
-    // What operators do. Each method is optional, and makes more faults possible.
+    // Admin operations. Each method is optional and enables more faults.
 
     @Override
     public List<String> members(String node) throws Exception {
-        return List.of(asked(node, "members").split(","));
+        return List.of(admin(node, "members").split(","));
     }
 
     @Override
     public void changeMembers(String leader, List<ProcessNode> members) throws Exception {
-        asked(leader, "change " + addresses(members));
+        admin(leader, "change " + addresses(members));
     }
 
     @Override
     public void transferLeadership(String leader, ProcessNode next) throws Exception {
-        asked(leader, "lead " + next.reachedAt());
+        admin(leader, "lead " + next.reachedAt());
     }
 
     @Override
     public String takeSnapshot(String node) throws Exception {
-        return asked(node, "snapshot");
+        return admin(node, "snapshot");
     }
 
     @Override
     public Copy copy(String node) throws Exception {
-        String[] copy = asked(node, "copy").split(" ");
+        String[] copy = admin(node, "copy").split(" ");
         return new Copy(Long.parseLong(copy[0]), Long.parseLong(copy[1]));
     }
 
@@ -84,18 +84,18 @@ public class JraftStore extends ProcessCluster {
         return nodes.stream().map(ProcessNode::reachedAt).collect(Collectors.joining(","));
     }
 
-    private String asked(String node, String request) throws Exception {
-        HttpResponse<String> answer = sent(node, request, Duration.ofSeconds(30));
-        if (answer.statusCode() != 200) {
-            throw new IOException(answer.body());
+    private String admin(String node, String request) throws Exception {
+        HttpResponse<String> response = post(node, request, Duration.ofSeconds(30));
+        if (response.statusCode() != 200) {
+            throw new IOException(response.body());
         }
-        return answer.body();
+        return response.body();
     }
 
-    private HttpResponse<String> sent(String node, String request, Duration patience) throws Exception {
+    private HttpResponse<String> post(String node, String request, Duration timeout) throws Exception {
         return http.send(
                 HttpRequest.newBuilder(URI.create("http://" + address(node)))
-                        .timeout(patience)
+                        .timeout(timeout)
                         .POST(BodyPublishers.ofString(request))
                         .build(),
                 BodyHandlers.ofString());
@@ -117,17 +117,17 @@ public class JraftStore extends ProcessCluster {
         @Override
         public Object invoke(String operation, List<Object> arguments) throws Exception {
             String request = operation + " " + arguments.stream().map(String::valueOf).collect(Collectors.joining(" "));
-            HttpResponse<String> answer;
+            HttpResponse<String> response;
             try {
-                answer = sent(node, request, Duration.ofSeconds(2));
+                response = post(node, request, Duration.ofSeconds(2));
             } catch (ConnectException refused) {
                 throw new NotAppliedException("connection refused");
             }
-            return switch (answer.statusCode()) {
-                case 200 -> operation.equals("cas") ? (Object) Boolean.valueOf(answer.body())
-                        : operation.equals("read") && !answer.body().equals("null") ? Long.valueOf(answer.body()) : null;
-                case StoreNode.REFUSED -> throw new NotAppliedException(answer.body());
-                default -> throw new IOException(answer.body()); // nobody knows whether it took effect
+            return switch (response.statusCode()) {
+                case 200 -> operation.equals("cas") ? (Object) Boolean.valueOf(response.body())
+                        : operation.equals("read") && !response.body().equals("null") ? Long.valueOf(response.body()) : null;
+                case StoreNode.REFUSED -> throw new NotAppliedException(response.body());
+                default -> throw new IOException(response.body()); // indeterminate: the request may have taken effect
             };
         }
     }

@@ -15,43 +15,43 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The state machine: keys and their values. Every node applies the same writes in the same order. */
+/** The state machine: a key-value map. Every node applies the same writes in the same order. */
 class Keys extends StateMachineAdapter {
     private static final String FILE = "keys";
 
     private final Map<String, String> values = new TreeMap<>();
-    /** The index of the last write in the log. */
-    private long position;
+    /** Log index of the last applied write. */
+    private long appliedIndex;
 
     synchronized String read(String key) {
         return values.getOrDefault(key, "null");
     }
 
-    /** The position, and a digest of the values. */
-    synchronized String copy() {
-        return position + " " + values.hashCode();
+    /** Returns the last applied index and a hash of the state. */
+    synchronized String stateHash() {
+        return appliedIndex + " " + values.hashCode();
     }
 
     @Override
     public synchronized void onApply(Iterator log) {
         for (; log.hasNext(); log.next()) {
             String[] request = StandardCharsets.UTF_8.decode(log.getData().duplicate()).toString().split(" ");
-            boolean done = true;
+            boolean applied = true;
             if (request[0].equals("cas")) {
-                done = values.replace(request[1], request[2], request[3]);
+                applied = values.replace(request[1], request[2], request[3]);
             } else {
                 values.put(request[1], request[2]);
             }
-            position = log.getIndex();
+            appliedIndex = log.getIndex();
             if (log.done() instanceof StoreNode.Request client) {
-                client.answer(200, "" + done); // it was sent to this node
+                client.respond(200, "" + applied); // only set on the node that received the request
             }
         }
     }
 
     @Override
     public synchronized void onSnapshotSave(SnapshotWriter snapshot, Closure done) {
-        List<String> lines = new ArrayList<>(List.of("" + position));
+        List<String> lines = new ArrayList<>(List.of("" + appliedIndex));
         values.forEach((key, value) -> lines.add(key + " " + value));
         try {
             Files.write(Path.of(snapshot.getPath(), FILE), lines);
@@ -66,7 +66,7 @@ class Keys extends StateMachineAdapter {
     public synchronized boolean onSnapshotLoad(SnapshotReader snapshot) {
         try {
             List<String> lines = Files.readAllLines(Path.of(snapshot.getPath(), FILE));
-            position = Long.parseLong(lines.get(0));
+            appliedIndex = Long.parseLong(lines.get(0));
             values.clear();
             lines.stream().skip(1).map(line -> line.split(" ")).forEach(pair -> values.put(pair[0], pair[1]));
             return true;
@@ -75,17 +75,17 @@ class Keys extends StateMachineAdapter {
         }
     }
 
-    private long ledTerm;
+    private long leaderTerm;
 
     @Override
     public void onLeaderStart(long term) {
-        ledTerm = term;
+        leaderTerm = term;
         System.out.println("leads in term " + term);
     }
 
     @Override
-    public void onLeaderStop(Status why) {
-        System.out.println("follows in term " + ledTerm);
+    public void onLeaderStop(Status status) {
+        System.out.println("follows in term " + leaderTerm);
     }
 
     @Override

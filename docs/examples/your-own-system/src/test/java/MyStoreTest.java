@@ -9,20 +9,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The store keeps its promise only with -Dmended=true: then it reads where it writes. */
+/** Fails with a stale read. With -Dfixed=true, reads go to the primary and the test passes. */
 class MyStoreTest {
-    final Cluster cluster = new MyStore(Boolean.getBoolean("mended"));
+    final Cluster cluster = new MyStore(Boolean.getBoolean("fixed"));
 
     @ConsistencyTest(workload = "register", faults = "kill", timeLimit = "15s", seed = 2)
     void everyReadSeesTheNewestWrite() {}
 
-    /** Three nodes. All writes go to n1, which copies them to the others a little later. */
-    record MyStore(boolean mended, Map<String, Map<String, Long>> copies, Set<String> down) implements Cluster {
-        MyStore(boolean mended) {
-            this(mended, new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
+    /** Three replicas. All writes go to the primary, n1, which replicates them asynchronously. */
+    record MyStore(boolean fixed, Map<String, Map<String, Long>> replicas, Set<String> down) implements Cluster {
+        MyStore(boolean fixed) {
+            this(fixed, new ConcurrentHashMap<>(), ConcurrentHashMap.newKeySet());
         }
 
-        @Override public void start() { List.of("n1", "n2", "n3").forEach(node -> copies.put(node, new ConcurrentHashMap<>())); }
+        @Override public void start() { List.of("n1", "n2", "n3").forEach(node -> replicas.put(node, new ConcurrentHashMap<>())); }
         @Override public int nodes() { return 3; }
         @Override public boolean ready(String node) { return !down.contains(node); }
         @Override public void kill(String node) { down.add(node); }
@@ -30,32 +30,32 @@ class MyStoreTest {
         @Override public ClusterClient client() { return new MyClient(); }
 
         class MyClient implements ClusterClient {
-            private String home;
+            private String localNode;
 
-            @Override public void open(String node) { home = node; }
+            @Override public void open(String node) { localNode = node; }
 
             @Override public Object invoke(String operation, List<Object> arguments) throws Exception {
                 String key = (String) arguments.get(0);
-                String node = operation.equals("read") && !mended ? home : "n1"; // the mistake
-                if (down.contains(home) || down.contains(node)) {
+                String node = operation.equals("read") && !fixed ? localNode : "n1"; // the seeded bug
+                if (down.contains(localNode) || down.contains(node)) {
                     throw new NotAppliedException(node + " is down");
                 }
-                Map<String, Long> values = copies.get(node);
+                Map<String, Long> values = replicas.get(node);
                 return switch (operation) {
                     case "read" -> values.get(key);
-                    case "write" -> { values.put(key, (Long) arguments.get(1)); copy(key); yield null; }
+                    case "write" -> { values.put(key, (Long) arguments.get(1)); replicate(key); yield null; }
                     case "cas" -> {
-                        boolean done = values.replace(key, (Long) arguments.get(1), (Long) arguments.get(2));
-                        if (done) copy(key);
-                        yield done;
+                        boolean swapped = values.replace(key, (Long) arguments.get(1), (Long) arguments.get(2));
+                        if (swapped) replicate(key);
+                        yield swapped;
                     }
                     default -> throw new IllegalArgumentException(operation);
                 };
             }
 
-            private void copy(String key) {
+            private void replicate(String key) {
                 CompletableFuture.delayedExecutor(30, TimeUnit.MILLISECONDS).execute(() ->
-                        List.of("n2", "n3").forEach(node -> copies.get(node).put(key, copies.get("n1").get(key))));
+                        List.of("n2", "n3").forEach(node -> replicas.get(node).put(key, replicas.get("n1").get(key))));
             }
         }
     }

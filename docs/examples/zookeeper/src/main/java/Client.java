@@ -13,7 +13,7 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
-/** One session at one server, for the workloads {@code register} and {@code fencing}. It never sends a request twice. */
+/** A session on one server, for the {@code register} and {@code fencing} workloads. Never retries a request. */
 class Client implements ClusterClient {
     private static final int ANY_VERSION = -1;
 
@@ -43,7 +43,7 @@ class Client implements ClusterClient {
             case "write" -> write(zk, path, bytes(arguments.get(1)));
             case "cas" -> compareAndSet(zk, path, arguments.get(1), bytes(arguments.get(2)));
             case "acquire" -> new Lock(path).token();
-            default -> throw new NotAppliedException("this client cannot " + operation);
+            default -> throw new NotAppliedException("unsupported operation: " + operation);
         };
     }
 
@@ -60,7 +60,7 @@ class Client implements ClusterClient {
     private static Object write(ZooKeeper zk, String path, byte[] value) throws Exception {
         try {
             return zk.setData(path, value, ANY_VERSION);
-        } catch (KeeperException.NoNodeException first) {
+        } catch (KeeperException.NoNodeException missing) {
             return zk.create(path, value, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
         }
     }
@@ -69,7 +69,7 @@ class Client implements ClusterClient {
         Stat stat = new Stat();
         try {
             return expected.equals(value(zk, path, stat)) && zk.setData(path, value, stat.getVersion()) != null;
-        } catch (KeeperException.BadVersionException changed) {
+        } catch (KeeperException.BadVersionException conflict) {
             return false;
         }
     }
@@ -77,7 +77,7 @@ class Client implements ClusterClient {
     private static Long value(ZooKeeper zk, String path, Stat stat) throws Exception {
         try {
             return ByteBuffer.wrap(zk.getData(path, false, stat)).getLong();
-        } catch (KeeperException.NoNodeException none) {
+        } catch (KeeperException.NoNodeException missing) {
             return null;
         }
     }
@@ -91,7 +91,7 @@ class Client implements ClusterClient {
         curator.close();
     }
 
-    /** A subclass, because only these can ask which znode stands for the lock. */
+    /** Extends the mutex to access its protected {@code getLockPath}, which identifies the lock's znode. */
     private class Lock extends InterProcessMutex {
         Lock(String path) {
             super(curator, path);

@@ -11,17 +11,17 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.client.FourLetterWordMain;
 
-/** How Schism starts servers of Apache ZooKeeper, as they were released. */
+/** Tells Schism how to start unmodified Apache ZooKeeper servers. */
 public class Zookeeper extends ProcessCluster {
     private final Map<String, Integer> clientPorts = new ConcurrentHashMap<>();
 
-    /** README.md says what they mean. */
+    /** Returns the default settings; README.md documents them. */
     @Override
     protected Map<String, String> settings() {
         return Map.of("before-read", "sync", "token", "sequence", "sweep-ms", "60000");
     }
 
-    /** One for the log, one for elections. */
+    /** Returns 2: the quorum port and the leader election port. */
     @Override
     protected int peerPorts() {
         return 2;
@@ -30,12 +30,12 @@ public class Zookeeper extends ProcessCluster {
     @Override
     protected List<String> command(ProcessNode node, List<ProcessNode> all) throws IOException {
         clientPorts.put(node.name(), node.clientPort());
-        // Followers give a silent leader up after a second, so that faults of a few seconds cause elections.
+        // Followers time out after 1 s (tickTime × syncLimit), so that short faults cause elections.
         List<String> lines = new ArrayList<>(List.of("tickTime=200", "syncLimit=5", "initLimit=25", "maxSessionTimeout=10000",
                 "dataDir=" + node.data(), "preAllocSize=1024", "admin.enableServer=false", "maxClientCnxns=0",
                 "clientPortAddress=" + ProcessNode.HOST, "clientPort=" + node.clientPort()));
         for (ProcessNode other : all) {
-            // A server listens where its own line says.
+            // A server binds the ports in its own entry and reaches its peers at their advertised ports.
             List<Integer> ports = other.equals(node) ? other.peerPorts() : other.reachedPorts();
             lines.add("server." + other.number() + "=" + ProcessNode.HOST + ":" + ports.get(0) + ":" + ports.get(1));
         }
@@ -51,7 +51,7 @@ public class Zookeeper extends ProcessCluster {
         return status(node).contains("Mode: ");
     }
 
-    /** The log has no line with both role and term, so the servers are asked. */
+    /** Queries the servers for the leader, because no log line contains both the role and the term. */
     @Override
     public Optional<String> leader() {
         return clientPorts.keySet().stream().filter(node -> status(node).contains("Mode: leader")).findFirst();
@@ -60,7 +60,7 @@ public class Zookeeper extends ProcessCluster {
     private String status(String node) {
         try {
             return FourLetterWordMain.send4LetterWord(ProcessNode.HOST, clientPorts.get(node), "srvr", false, 250);
-        } catch (Exception silent) {
+        } catch (Exception unreachable) {
             return "";
         }
     }

@@ -20,7 +20,7 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.opentest4j.TestAbortedException;
 
-/** Runs the test that a {@link ConsistencyTest} describes before the method itself. */
+/** Runs the consistency test that a {@link ConsistencyTest} annotation configures, then the test method's body. */
 final class ConsistencyExtension implements InvocationInterceptor {
     private static final Namespace NAMESPACE = Namespace.create(ConsistencyExtension.class);
 
@@ -34,8 +34,7 @@ final class ConsistencyExtension implements InvocationInterceptor {
         Field field = field(context.getRequiredTestClass());
         Cluster cluster = (Cluster) field.get(method.getTarget().orElse(null));
         if (cluster == null) {
-            throw new ExtensionConfigurationException(
-                    field + " is null; it must hold the cluster before the test begins");
+            throw new ExtensionConfigurationException(field + " is null; assign the cluster before the test starts");
         }
         Optional<String> missing = cluster.missing();
         if (missing.isPresent()) {
@@ -61,12 +60,12 @@ final class ConsistencyExtension implements InvocationInterceptor {
                 .faults(asked.faults())
                 .rate(asked.rate())
                 .timeLimit(Durations.parse(asked.timeLimit())
-                        .orElseThrow(() -> new ExtensionConfigurationException("timeLimit (" + asked.timeLimit()
-                                + ") is not a duration; write it as " + Durations.EXAMPLES)));
+                        .orElseThrow(() -> new ExtensionConfigurationException(
+                                "timeLimit (" + asked.timeLimit() + ") is not a duration; use " + Durations.EXAMPLES)));
         for (String setting : asked.set()) {
             String[] sides = setting.split("=", 2);
             if (sides.length < 2) {
-                throw new ExtensionConfigurationException("set (" + setting + ") has no value; write it as NAME=VALUE");
+                throw new ExtensionConfigurationException("set (" + setting + ") has no value; use NAME=VALUE");
             }
             test.set(sides[0], sides[1]);
         }
@@ -89,18 +88,18 @@ final class ConsistencyExtension implements InvocationInterceptor {
         return fields.get(0);
     }
 
-    /** Starts the cluster with the first test of the class; JUnit stops it after the last. */
+    /** Starts the shared cluster on the first test of the class. JUnit stops it after the last test. */
     private static void share(Cluster cluster, ExtensionContext ofClass) {
         ofClass.getStore(NAMESPACE).computeIfAbsent(ofClass.getRequiredTestClass(), key -> new Shared(cluster));
     }
 
-    /** A cluster that runs until it is closed. */
+    /** Starts a cluster on construction and stops it on close. */
     private record Shared(Cluster cluster) implements AutoCloseable {
         private Shared {
             try {
                 cluster.start();
             } catch (Exception e) {
-                throw new IllegalStateException("the cluster did not start: " + e, e);
+                throw new IllegalStateException("the cluster failed to start: " + e, e);
             }
         }
 

@@ -12,9 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests a cluster of your own under load and faults. On a method, it makes that method a test; on a class, it holds for each method with {@link Test}. The
- * cluster is a field of type {@link Cluster}: a static one is started once and shared by the tests of the class, any other is started for each test. What
- * the method itself does comes afterwards, when the system has kept its promise.
+ * Runs a consistency test against your own cluster, under load and faults. On a method, this annotation declares a
+ * test. On a class, it applies to every method annotated with {@link Test}.
+ *
+ * <p>The test class must have exactly one field of type {@link Cluster}. A static field is started once and shared by
+ * all tests of the class; an instance field is started for each test. The method body runs afterwards, and only if the
+ * verdict is valid.
  *
  * <pre>{@code
  * class MyStoreTest {
@@ -25,7 +28,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * }
  * }</pre>
  *
- * <p>A broken promise fails the test, and the message is the counterexample. So does a run that nobody can judge, with its reason: it never passes.
+ * <p>An invalid verdict fails the test with the counterexample as its message. An unknown verdict never passes: it
+ * fails the test with the reason, unless {@link #skipUnknown} is set.
  */
 @Documented
 @Inherited
@@ -34,27 +38,29 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Test
 @ExtendWith(ConsistencyExtension.class)
 public @interface ConsistencyTest {
-    /** What clients do; see {@link ClusterTest#workload}. */
+    /** Name of the workload to run; see {@link ClusterTest#workload}. */
     String workload() default "register";
 
-    /** A sequential class to judge by, in place of a workload; see {@link ClusterTest#specification}. */
+    /**
+     * Sequential specification to check against. Overrides {@link #workload}; see {@link ClusterTest#specification}.
+     */
     Class<?> specification() default Void.class;
 
-    /** Which faults to inject; see {@link ClusterTest#faults}. */
+    /** Faults to inject; see {@link ClusterTest#faults}. */
     String[] faults() default {};
 
-    /** Settings of the cluster, each as {@code NAME=VALUE}; see {@link ClusterTest#set}. */
+    /** Cluster settings, each in the form {@code NAME=VALUE}; see {@link ClusterTest#set}. */
     String[] set() default {};
 
-    /** How long clients go on: {@code 500ms}, {@code 20s}, {@code 5m}. */
+    /** Duration of the workload, e.g. {@code 500ms}, {@code 20s} or {@code 5m}. */
     String timeLimit() default "10s";
 
-    /** Operations a second of all clients together; 0 for as fast as it goes. */
+    /** Total operations per second across all clients, or 0 for no limit. */
     double rate() default 100;
 
-    /** Where chance comes from; 0 draws a new seed each time. The message of a failure names it. */
+    /** Random seed, or 0 to pick a new seed for each run. Failure messages include the seed. */
     long seed() default 0;
 
-    /** Whether a run that nobody can judge is skipped instead of failed. */
+    /** Skips the test instead of failing it when the verdict is unknown. */
     boolean skipUnknown() default false;
 }

@@ -1,4 +1,4 @@
-/** {@link io.schism.junit.ConsistencyTest}: consistency tests of a system of your own, in JUnit. */
+/** JUnit integration: use {@link io.schism.junit.ConsistencyTest} to run consistency tests against your own system. */
 @NullMarked
 package io.schism.junit;
 

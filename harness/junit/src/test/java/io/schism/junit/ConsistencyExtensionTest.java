@@ -20,7 +20,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Runs small test classes, as a user writes them, through JUnit itself. */
+/** Runs small sample test classes through the JUnit launcher. */
 @Timeout(120)
 class ConsistencyExtensionTest {
     @Test
@@ -119,7 +119,7 @@ class ConsistencyExtensionTest {
         void isSkipped() {}
     }
 
-    /** One node that keeps registers in memory; the forgetful one loses some writes. */
+    /** A single node with in-memory registers and an optional seeded bug that drops every third write. */
     static class Memory implements Cluster {
         private final boolean forgetful;
         private final Map<String, Long> values = new ConcurrentHashMap<>();

@@ -58,7 +58,7 @@ class OwnSystemTest {
     @Test
     void theMendedStorePassesWhileItsNodesAreCutOff() throws Exception {
         String verdict = verdict(
-                Map.of("MENDED", "true"), "--faults", "partition@one", "--fault-interval", "4s", "--time-limit", "12s");
+                Map.of("FIXED", "true"), "--faults", "partition@one", "--fault-interval", "4s", "--time-limit", "12s");
 
         assertThat(verdict).startsWith("{\n  \"verdict\" : \"valid\"");
     }
@@ -66,7 +66,7 @@ class OwnSystemTest {
     @Test
     void aFaultOfOnesOwnIsInjectedAndProved() throws IOException {
         String said = OwnJvm.output(
-                Map.of("MENDED", "true"),
+                Map.of("FIXED", "true"),
                 "--plugin",
                 classes + File.pathSeparator + FAULT,
                 "test",
@@ -79,7 +79,7 @@ class OwnSystemTest {
                 "--runs",
                 runs.toString());
 
-        assertThat(runs.resolve("latest/faults.jsonl")).as(said).content().contains("was seen stopped 5 times");
+        assertThat(runs.resolve("latest/faults.jsonl")).as(said).content().contains("was paused 5 of 5 times");
     }
 
     @Test

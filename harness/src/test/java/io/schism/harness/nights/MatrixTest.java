@@ -78,7 +78,7 @@ class MatrixTest {
     /** These can only be told when the place is looked at. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            targets:\\n  - system: ratis\\n    version: "9.9" | 3: there is no ratis 9.9; the only version is 3.3.0
+            targets:\\n  - system: ratis\\n    version: "9.9" | 3: ratis 9.9 is not available; Schism bundles only Apache Ratis 3.3.0
             targets:\\n  - system: ratis\\n    set:\\n      read: default\\n      raed: logged | 5: --set raed is not a setting
             targets:\\n  - system: ratis\\n    set:\\n      read: fast | 4: --set read=fast is not allowed
             targets:\\n  - system: ratis\\n  - system: ratis | 3: there are two places ratis 3.3.0, local

@@ -127,7 +127,7 @@ class MaelstromRunTest {
         RunOutcome outcome = run("python3", program.toString(), "echo");
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(outcome.result().reason()).contains("answered echo", "\"echo\" is missing");
+        assertThat(outcome.result().reason()).contains("responded to echo", "\"echo\" is missing");
         assertThat(String.valueOf(outcome.result().parts())).contains("wrote \"got init\" to standard output");
     }
 
@@ -225,7 +225,7 @@ class MaelstromRunTest {
         RunOutcome outcome = run(1, "python3", program(mistake).toString(), "broadcast");
 
         assertThat(outcome.result().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(String.valueOf(outcome.result().parts())).contains("n0 answered read with error 13: no leader");
+        assertThat(String.valueOf(outcome.result().parts())).contains("n0 responded to read with error 13: no leader");
     }
 
     @Test
@@ -258,7 +258,7 @@ class MaelstromRunTest {
     @Test
     void saysAtOnceWhyAProgramIsNeverReady() throws IOException {
         String silent = program("end = ''").toString();
-        assertThatThrownBy(() -> run(1, "python3", silent, "echo")).hasMessageContaining("without a newline");
+        assertThatThrownBy(() -> run(1, "python3", silent, "echo")).hasMessageContaining("without a trailing newline");
 
         String foreign = program("if body['type'] == 'topology': raise KeyError('topology')")
                 .toString();

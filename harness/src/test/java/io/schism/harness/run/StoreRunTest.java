@@ -94,7 +94,7 @@ class StoreRunTest {
     void refusesAFolderThatRatisWouldTakeForTwo() {
         assertThatThrownBy(() -> replay(store("ratis").runs(runs.resolve("a,b")).faults("none")))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("the path has a comma");
+                .hasMessageContaining("the path contains a comma");
     }
 
     private static void convicts(RunOptions broken) {

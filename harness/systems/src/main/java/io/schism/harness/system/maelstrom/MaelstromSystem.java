@@ -38,13 +38,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/** One cluster of the user's nodes, with the network between them. */
+/** A cluster of user-supplied Maelstrom nodes, connected by a simulated network. */
 final class MaelstromSystem implements TestedSystem {
     private final Settings settings;
     private final SystemOptions options;
     private final MessageBus bus;
     private final Map<Node, NodeStreams> running = new ConcurrentHashMap<>();
-    /** How many messages each node had sent when somebody last asked for the leader. */
+    /** Number of messages that each node had sent at the previous call to {@link #leader}. */
     private Map<Node, Long> sent = Map.of();
 
     MaelstromSystem(Settings settings, SystemOptions options) {
@@ -78,13 +78,13 @@ final class MaelstromSystem implements TestedSystem {
     /**
      * {@inheritDoc}
      *
-     * @throws IllegalArgumentException when no program was named, or it cannot be run
+     * @throws IllegalArgumentException if no program was specified, or it cannot be executed
      */
     @Override
     public void prepare(Path runDirectory) {
         String program = program()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "--system maelstrom tests your own program; name it, such as --binary ./my_node.py"));
+                        "--system maelstrom needs a program to test; specify one, e.g. --binary ./my_node.py"));
         Path file = Path.of(program);
         if (program.contains("/") && Files.isRegularFile(file)) {
             Scripts.refusal(file).ifPresent(why -> {
@@ -124,11 +124,13 @@ final class MaelstromSystem implements TestedSystem {
             DirectoryTree.remove(directory);
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new FaultException("cannot empty " + directory + ": " + e.getMessage(), e);
+            throw new FaultException("cannot clear " + directory + ": " + e.getMessage(), e);
         }
     }
 
-    /** Those of {@code --arg} stand on lines of their own and may hold blanks. */
+    /**
+     * Splits the arguments on newlines if they came from {@code --arg} (and may contain spaces), else on whitespace.
+     */
     private List<String> arguments() {
         String text = settings.get(MaelstromType.ARGUMENTS);
         return text.isBlank() ? List.of() : List.of(text.split(text.contains("\n") ? "\n" : "\\s+"));
@@ -159,7 +161,10 @@ final class MaelstromSystem implements TestedSystem {
         return false;
     }
 
-    /** The node that has sent the most messages to others since the last question: leaders send to all, and the others answer one. */
+    /**
+     * Guesses the leader: the healthy node that has sent the most messages since the previous call. A leader sends to
+     * every peer, while followers only reply to the leader.
+     */
     @Override
     public synchronized Optional<Node> leader(Environment environment, Duration deadline) {
         Map<Node, Long> now = new HashMap<>();

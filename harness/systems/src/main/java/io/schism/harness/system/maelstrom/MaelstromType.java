@@ -18,42 +18,37 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The user's own nodes, in any language. */
+/** The {@code maelstrom} system: user-supplied nodes, in any language, that speak the Maelstrom protocol. */
 public final class MaelstromType implements SystemType {
     static final Parameter<Duration> LATENCY = Parameter.duration(
-            "latency",
-            "0ms",
-            Duration.ZERO,
-            Duration.ofMinutes(1),
-            "how long a message between two nodes takes on average");
+            "latency", "0ms", Duration.ZERO, Duration.ofMinutes(1), "mean latency of messages between nodes");
     static final Parameter<Distribution> DISTRIBUTION =
-            Parameter.choice("latency-dist", Distribution.CONSTANT, "how latencies vary around the mean");
-    static final Parameter<Topology> TOPOLOGY =
-            Parameter.choice("topology", Topology.GRID, "which neighbours the workload `broadcast` tells each node");
+            Parameter.choice("latency-dist", Distribution.CONSTANT, "distribution of message latencies");
+    static final Parameter<Topology> TOPOLOGY = Parameter.choice(
+            "topology", Topology.GRID, "network topology that the `broadcast` workload sends to the nodes");
     static final Parameter<String> CONSISTENCY = Parameter.text(
             "consistency",
             "strict-serializable",
-            "the consistency model that the workloads with transactions must keep, such as `read-committed`; several"
-                    + " separated by commas");
+            "comma-separated consistency models to check in transactional workloads, e.g. `read-committed`");
     static final Parameter<Double> AVAILABILITY = Parameter.number(
-                    "availability", "0", "how many of 100 requests must succeed, whatever the faults")
+                    "availability", "0", "minimum percentage of requests that must succeed, even during faults")
             .in("0 to 100", share -> share >= 0 && share <= 100);
     static final Parameter<Boolean> KEEP_DISK =
-            Parameter.onOff("keep-disk", true, "whether a node that was killed finds what it wrote to `$SCHISM_DATA`");
+            Parameter.onOff("keep-disk", true, "keep the contents of `$SCHISM_DATA` when a killed node restarts");
     static final Parameter<Long> LONGEST =
-            Parameter.number("max-txn-length", 4, 1, 100, "the most reads and writes in one transaction");
+            Parameter.number("max-txn-length", 4, 1, 100, "maximum number of reads and writes per transaction");
     static final Parameter<Long> KEYS =
-            Parameter.number("key-count", 6, 1, 1_000, "how many keys transactions use at a time");
-    static final Parameter<Long> WRITES =
-            Parameter.number("max-writes-per-key", 64, 1, 100_000, "after so many writes transactions use a new key");
+            Parameter.number("key-count", 6, 1, 1_000, "number of keys that transactions use at a time");
+    static final Parameter<Long> WRITES = Parameter.number(
+            "max-writes-per-key", 64, 1, 100_000, "number of writes after which transactions move to a new key");
     static final Parameter<Boolean> LOG_SENT =
-            Parameter.onOff("log-net-send", false, "show every message when it is sent");
+            Parameter.onOff("log-net-send", false, "log every message when it is sent");
     static final Parameter<Boolean> LOG_RECEIVED =
-            Parameter.onOff("log-net-recv", false, "show every message when it arrives");
+            Parameter.onOff("log-net-recv", false, "log every message when it is received");
     static final Parameter<Boolean> LOG_STDERR =
-            Parameter.onOff("log-stderr", false, "show what nodes write to standard error while they run");
+            Parameter.onOff("log-stderr", false, "log the standard error of each node as it is written");
     static final Parameter<String> ARGUMENTS =
-            Parameter.text("args", "", "arguments of your program, separated by blanks; `--arg` adds one");
+            Parameter.text("args", "", "space-separated arguments for your program; `--arg` adds a single argument");
 
     @Override
     public String name() {
@@ -62,9 +57,9 @@ public final class MaelstromType implements SystemType {
 
     @Override
     public String summary() {
-        return "Your own nodes, in any language: programs for the protocol of"
-                + " [Maelstrom](https://github.com/jepsen-io/maelstrom), which read and write one JSON message a line."
-                + " `--binary` names the program. See [the guide](../maelstrom.md).";
+        return "Your own nodes, in any language: programs that speak the [Maelstrom](https://github.com/jepsen-io/maelstrom)"
+                + " protocol, with one JSON message per line on standard input and output."
+                + " `--binary` specifies the program. See [the guide](../maelstrom.md).";
     }
 
     @Override
@@ -90,13 +85,13 @@ public final class MaelstromType implements SystemType {
         return ProtocolWorkloads.all();
     }
 
-    /** Maelstrom calls its nodes n0, n1, …, and programs rely on it. */
+    /** Returns 0, because Maelstrom numbers its nodes n0, n1, …, and programs rely on that. */
     @Override
     public int firstNode() {
         return 0;
     }
 
-    /** As learners expect: first the program, then the faults. */
+    /** Returns {@code none}, because learners expect to get their program working before they add faults. */
     @Override
     public String usualFaults() {
         return "none";
@@ -111,13 +106,13 @@ public final class MaelstromType implements SystemType {
                 given.get(WRITES).intValue());
     }
 
-    /** Maelstrom cuts nodes from nodes, never clients. */
+    /** Makes client partitions opt-in, because Maelstrom only partitions nodes from each other. */
     @Override
     public Set<String> faultsOnlyNamed() {
         return Set.of("partition:client-node", "partition:leader-clients");
     }
 
-    /** As long as Maelstrom's clients. */
+    /** Returns Maelstrom's client timeout: 5 s (1 s for {@code lin-kv}), or ten times the mean latency if longer. */
     @Override
     public Duration usualCallTimeout(Workload workload, Map<String, String> settings) {
         Duration latency = Settings.of(settings(), settings).get(LATENCY);
@@ -144,16 +139,16 @@ public final class MaelstromType implements SystemType {
     public TestedSystem create(SystemOptions options) {
         if (options.containers()) {
             throw new IllegalArgumentException(
-                    "--system maelstrom talks to its nodes over standard input and output; take --env local");
+                    "--system maelstrom communicates with its nodes over standard input and output; use --env local");
         }
-        // Refuses now a model that nobody knows.
+        // Fail fast on an unknown consistency model.
         var unused = promise(options.settings()).isolation();
         return new MaelstromSystem(Settings.of(settings(), options.settings()), options);
     }
 
     @Override
     public List<Finding> findings(Optional<String> program) {
-        return List.of(new Finding(name(), true, "your own nodes; name the program with --binary"));
+        return List.of(new Finding(name(), true, "your own nodes; specify the program with --binary"));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.schism.harness.system.maelstrom;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -17,15 +18,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every node kept to the protocol, and how many messages that took.
+ * Checks that every node followed the Maelstrom protocol, and reports message counts.
  *
- * @param mistakes what nodes did wrong; a grave one makes the run invalid
- * @param messages how many were sent between nodes, or between nodes and services
- * @param lost how many did not arrive
- * @param silent nodes that answered nothing at the end
+ * @param mistakes protocol violations; any violation of severity {@link Weight#GRAVE} makes the run invalid
+ * @param messages number of messages sent between nodes, or between nodes and services
+ * @param lost number of messages that were not delivered
+ * @param silent nodes that were unresponsive at the end of the run
  */
 record ProtocolChecker(List<Mistake> mistakes, long messages, long lost, List<String> silent) implements Checker {
-    /** More messages for each operation than this are a storm. The naive broadcast of 25 nodes takes half as many. */
+    /** Messages per operation above which traffic counts as a storm. Naive broadcast on 25 nodes needs half as many. */
     private static final double STORM = 100;
 
     ProtocolChecker {
@@ -45,14 +46,15 @@ record ProtocolChecker(List<Mistake> mistakes, long messages, long lost, List<St
                 .count();
         double each = answered == 0 ? 0 : (double) messages / answered;
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
-        String traffic = String.format(
-                Locale.ROOT, "%.1f messages between nodes for each operation (%,d in all).", each, messages);
+        String traffic =
+                String.format(Locale.ROOT, "%.1f inter-node messages per operation (%,d total).", each, messages);
         long unserved = history.operations().stream()
                 .filter(operation ->
                         operation.ofClient() && operation.type() != Operation.Type.INVOKE && operation.unserved())
                 .count();
         String storm = each > STORM && unserved > 0
-                ? " This storm of messages is the likely reason why " + unserved + " operations got no answer."
+                ? " This message storm is the likely reason why " + Amounts.count(unserved, "operation")
+                        + " got no response."
                 : "";
         details.put("summary", traffic + storm + exceptions());
         details.put("messagesBetweenNodes", messages);
@@ -66,7 +68,7 @@ record ProtocolChecker(List<Mistake> mistakes, long messages, long lost, List<St
         if (!grave.isEmpty()) {
             return CheckResult.invalid(
                     name(),
-                    words(grave.get(0)),
+                    "Protocol violation: " + words(grave.get(0)),
                     details,
                     grave.stream()
                             .map(mistake -> new Evidence(
@@ -82,23 +84,23 @@ record ProtocolChecker(List<Mistake> mistakes, long messages, long lost, List<St
             return CheckResult.of(
                     name(),
                     Verdict.UNKNOWN,
-                    String.join(", ", silent) + " answered nothing at the end of the run, so whether"
-                            + (silent.size() == 1 ? " it keeps" : " they keep") + " the promise is unknown" + words(),
+                    String.join(", ", silent) + (silent.size() == 1 ? " was" : " were")
+                            + " unresponsive at the end of the run and could not be checked" + likelyCause(),
                     details);
         }
         return CheckResult.of(
                 name(),
                 Verdict.VALID,
-                mistakes.isEmpty() ? "every node kept to the protocol" : words(mistakes.get(0)),
+                mistakes.isEmpty() ? "every node followed the protocol" : words(mistakes.get(0)),
                 details);
     }
 
-    /** The first mistake that may explain it. */
-    private String words() {
+    /** Formats the first violation, which may explain an unresponsive node, as a message suffix. */
+    private String likelyCause() {
         return mistakes.isEmpty() ? "" : "; " + words(mistakes.get(0));
     }
 
-    /** What users should see in every result: errors that nodes did not mean to send. */
+    /** Formats up to three warnings, such as uncaught exceptions in a node. These are shown for every verdict. */
     private String exceptions() {
         return mistakes.stream()
                 .filter(mistake -> mistake.weight() == Weight.HARMLESS)
@@ -108,6 +110,8 @@ record ProtocolChecker(List<Mistake> mistakes, long messages, long lost, List<St
     }
 
     private static String words(Mistake mistake) {
-        return mistake.times() == 1 ? mistake.sentence() : mistake.sentence() + " (" + mistake.times() + " times)";
+        return mistake.times() == 1
+                ? mistake.sentence()
+                : mistake.sentence() + " (" + Amounts.count(mistake.times(), "time") + ")";
     }
 }

@@ -9,15 +9,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds out before the start why a program cannot be started: shells say little about it, and late. Stateless. */
+/**
+ * Diagnoses programs that cannot be executed before they are launched, because the shell's errors are late and vague.
+ */
 final class Scripts {
     private static final int FIRST_LINE = 256;
 
     private Scripts() {}
 
     /**
-     * Resolves a program name without a slash against the working directory, as Maelstrom does. The PATH is used only if
-     * there is no such file, or if the file is not executable and the PATH has the program.
+     * Resolves a program name without a slash against the working directory, as Maelstrom does. The PATH is used only
+     * if there is no such file, or if the file is not executable and the PATH has the program.
      */
     static String resolve(String program, Path workingDirectory) {
         Path local = workingDirectory.resolve(program);
@@ -27,33 +29,33 @@ final class Scripts {
         return useLocal ? local.toString() : program;
     }
 
-    /** Why this file cannot be run as a program and how to mend it, in one line; empty when it can, or nobody knows. */
+    /** Returns a one-line error with a hint if the file cannot be executed. Empty if it can, or if that is unknown. */
     static Optional<String> refusal(Path file) {
         if (!Files.isExecutable(file)) {
-            return Optional.of(file + " is not executable; chmod +x " + file
-                    + ", and let its first line be such as #!/usr/bin/env python3");
+            return Optional.of(file + " is not executable; run chmod +x " + file
+                    + " and start it with a shebang line such as #!/usr/bin/env python3");
         }
         String begin;
         try (InputStream stream = Files.newInputStream(file)) {
             begin = new String(stream.readNBytes(FIRST_LINE), StandardCharsets.ISO_8859_1);
         } catch (IOException unreadable) {
-            return Optional.empty(); // it may be run all the same
+            return Optional.empty(); // an unreadable file may still be executable
         }
         if (begin.indexOf('\0') >= 0) {
-            return Optional.empty(); // no text, so no script
+            return Optional.empty(); // a binary, not a script
         }
         String first = begin.lines().findFirst().orElse("");
         if (!first.startsWith("#!")) {
-            return Optional.of(file + " is a text that does not say what runs it; let its first line be such as"
-                    + " #!/usr/bin/env python3, or name the interpreter: --binary python3 --arg " + file);
+            return Optional.of(file + " has no shebang line; add one such as #!/usr/bin/env python3,"
+                    + " or specify the interpreter: --binary python3 --arg " + file);
         }
         if (begin.startsWith(first + "\r")) {
-            return Optional.of(file + " has Windows line ends, so its interpreter is not found; remove them with"
+            return Optional.of(file + " has Windows line endings, which break its shebang line; convert them with"
                     + " sed -i 's/\\r$//' " + file);
         }
         return missingInterpreter(List.of(first.substring(2).strip().split("\\s+")))
-                .map(missing -> file + " needs " + missing + " by its first line (" + first
-                        + "), which is not installed here; install it, or change that line");
+                .map(missing -> file + " requires " + missing + " (" + first
+                        + "), which is not installed; install it or change the shebang line");
     }
 
     private static Optional<String> missingInterpreter(List<String> words) {

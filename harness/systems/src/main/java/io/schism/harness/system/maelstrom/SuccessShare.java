@@ -1,5 +1,6 @@
 package io.schism.harness.system.maelstrom;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -12,10 +13,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Enough requests succeeded, whatever the faults.
+ * Checks that a minimum percentage of requests succeeded, even during faults.
  *
- * @param least how many of 100
- * @param cutOff how many requests the harness itself held back; these do not count
+ * @param least required success rate, in percent
+ * @param cutOff number of requests that an injected fault blocked; these are excluded from the rate
  */
 record SuccessShare(double least, long cutOff) implements Checker {
     @Override
@@ -36,14 +37,14 @@ record SuccessShare(double least, long cutOff) implements Checker {
                 least == 0 || enough ? Verdict.VALID : all == 0 ? Verdict.UNKNOWN : Verdict.INVALID,
                 String.format(
                         Locale.ROOT,
-                        "%.2f of 100 requests succeeded; %s must%s",
+                        "%.2f%% of requests succeeded (required: %s%%)%s",
                         share,
                         least == Math.rint(least) ? Long.toString((long) least) : Double.toString(least),
-                        cutOff == 0 ? "" : " (without " + cutOff + " that faults held back)"),
+                        cutOff == 0 ? "" : ", excluding " + Amounts.count(cutOff, "request") + " blocked by faults"),
                 Map.of("succeeded", succeeded, "requests", all, "excluded", cutOff));
     }
 
-    /** Counts the requests that were open during a stall of the harness and did not succeed. */
+    /** Counts the requests that were in flight during a harness stall and did not succeed. */
     private static long lostToStalls(History history) {
         Stalls stalls = Stalls.in(history);
         return IntStream.range(0, history.size())

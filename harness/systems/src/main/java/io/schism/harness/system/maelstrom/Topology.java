@@ -5,28 +5,28 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Which nodes are neighbours. */
+/** Network topologies for the {@code broadcast} workload. */
 enum Topology {
-    /** Rows and columns, as square as can be. */
+    /** A two-dimensional grid, as close to square as possible. */
     GRID(0),
-    /** Each has the one before and the one after it. */
+    /** A chain in which each node is connected to its predecessor and successor. */
     LINE(1),
     /** A tree in which each node has up to two children. */
     TREE(2),
     TREE2(2),
     TREE3(3),
     TREE4(4),
-    /** Everybody knows everybody. */
+    /** A full mesh. */
     TOTAL(0);
 
-    /** Of a tree; a line is a tree with one child each. */
+    /** Branching factor of a tree. A line is a tree with branching factor 1. */
     private final int children;
 
     Topology(int children) {
         this.children = children;
     }
 
-    /** The neighbours of each node. */
+    /** Returns the neighbours of each node, by node name. */
     Map<String, List<String>> of(List<String> names) {
         Map<String, List<String>> neighbours = new LinkedHashMap<>();
         names.forEach(name -> neighbours.put(name, new ArrayList<>()));

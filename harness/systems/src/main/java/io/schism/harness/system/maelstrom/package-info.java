@@ -1,6 +1,7 @@
 /**
- * Programs of the user's own, in any language, that speak the protocol of Maelstrom (jepsen-io/maelstrom): one JSON message a line over standard input
- * and output. {@link io.schism.harness.system.maelstrom.MaelstromType} is the entry.
+ * Tests user-supplied programs, in any language, that speak the protocol of Maelstrom (jepsen-io/maelstrom): one JSON
+ * message per line on standard input and output. The entry point is
+ * {@link io.schism.harness.system.maelstrom.MaelstromType}.
  */
 @NullMarked
 package io.schism.harness.system.maelstrom;

@@ -17,7 +17,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/** The calls that the harness makes to a node. */
+/** The RPCs that the harness sends to a Ratis node. */
 final class NodeCall {
     private static final MethodDescriptor<byte[], byte[]> CALL = MethodDescriptor.<byte[], byte[]>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)
@@ -28,7 +28,7 @@ final class NodeCall {
 
     private NodeCall() {}
 
-    /** The node's state, with the digest at this index, or at the last applied one for 0. */
+    /** Returns the node's status, with the state digest at {@code index}, or at the last applied index if that is 0. */
     static NodeReport inspect(PinnedChannel channel, long index) {
         Reply reply = call(channel, new Request.Inspect(index));
         if (reply instanceof Reply.Standing standing) {
@@ -37,7 +37,7 @@ final class NodeCall {
         throw unexpected(reply);
     }
 
-    /** Answers a store's request. */
+    /** Executes a key-value request. */
     static StoreAnswer ask(PinnedChannel channel, StoreRequest request) {
         Reply reply = call(channel, new Request.Ask(request, false));
         if (reply instanceof Reply.Answered answered) {
@@ -46,12 +46,12 @@ final class NodeCall {
         throw unexpected(reply);
     }
 
-    /** Reads a key, whether it exists or not. */
+    /** Reads an arbitrary key as a health check. The key need not exist. */
     static StoreAnswer read(PinnedChannel channel) {
         return ask(channel, new StoreRequest.Get("healthy"));
     }
 
-    /** Sends an operator's request; returns the log index in the answer. */
+    /** Sends an admin request and returns the log index from the response. */
     static long operate(PinnedChannel channel, Request request) {
         Reply reply = call(channel, request);
         if (reply instanceof Reply.Done done) {
@@ -60,7 +60,7 @@ final class NodeCall {
         throw unexpected(reply);
     }
 
-    /** All keys that the node has, as {@link io.schism.harness.system.raft.store.KeyValueStore#save} writes them. */
+    /** Returns the node's state, serialized by {@link io.schism.harness.system.raft.store.KeyValueStore#save}. */
     static byte[] state(PinnedChannel channel) {
         Reply reply = call(channel, new Request.State());
         if (reply instanceof Reply.Saved saved) {
@@ -69,7 +69,7 @@ final class NodeCall {
         throw unexpected(reply);
     }
 
-    /** The members that the node knows, by name. */
+    /** Returns the names of the members in the node's current configuration. */
     static List<String> members(PinnedChannel channel) {
         Reply reply = call(channel, new Request.Members());
         if (reply instanceof Reply.Listed listed) {
@@ -87,7 +87,7 @@ final class NodeCall {
     }
 
     private static StoreException unexpected(Reply reply) {
-        return new StoreException(Kind.OTHER, "the node answered something else: " + reply, null);
+        return new StoreException(Kind.OTHER, "unexpected response from the node: " + reply, null);
     }
 
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** What operators ask of running nodes. */
+/** Admin operations on running Ratis nodes: snapshots and leadership transfer. */
 final class RaftMaintenance implements AdminControl {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
@@ -25,12 +25,10 @@ final class RaftMaintenance implements AdminControl {
     public Optional<String> refusal(Action action) {
         return switch (action) {
             case COMPACT ->
-                Optional.of(
-                        "ratis keeps no past versions of its keys that could be forgotten; take maintenance:snapshot,"
-                                + " which cuts its log, or another system");
+                Optional.of("ratis does not support key compaction; use maintenance:snapshot, which truncates its log,"
+                        + " or another system");
             case DEFRAGMENT ->
-                Optional.of(
-                        "ratis has no data file that could be rewritten; take maintenance:snapshot, or another system");
+                Optional.of("ratis has no database file to defragment; use maintenance:snapshot or another system");
             case SNAPSHOT -> Optional.empty();
         };
     }
@@ -40,7 +38,7 @@ final class RaftMaintenance implements AdminControl {
         return operator.ask(node, action.word(), channel -> {
             long before = NodeCall.inspect(channel, 0).snapshotIndex();
             long index = NodeCall.operate(channel, new Request.TakeSnapshot());
-            return String.format(Locale.ROOT, "took a snapshot at index %,d, the one before at %,d", index, before);
+            return String.format(Locale.ROOT, "took a snapshot at index %,d (previous snapshot: %,d)", index, before);
         });
     }
 
@@ -55,7 +53,7 @@ final class RaftMaintenance implements AdminControl {
             if (!asked.get()) {
                 throw new FaultException(to + " is already the leader");
             }
-            return 0L; // the answer to the first try was lost
+            return 0L; // an earlier attempt succeeded, but its response was lost
         });
     }
 }

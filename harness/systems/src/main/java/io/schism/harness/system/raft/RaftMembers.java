@@ -9,7 +9,7 @@ import io.schism.nemesis.target.Node;
 import java.time.Duration;
 import java.util.List;
 
-/** Asks nodes about the members, and the leader to change them. */
+/** Queries and changes the membership of a Ratis cluster. */
 final class RaftMembers implements CatchUpMembership.Members<PinnedChannel> {
     static final Duration PATIENCE = Duration.ofSeconds(8);
 

@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** What clients can do with a node of the Raft store. */
+/** Creates client sessions for a node of the Ratis store. */
 final class RaftSession {
     static final Set<Class<?>> ABILITIES =
             Set.of(KeyValue.class, Ranges.class, Transactions.class, Locks.class, PositionedStore.class, Replica.class);
@@ -37,9 +37,9 @@ final class RaftSession {
     private RaftSession() {}
 
     /**
-     * A session over this channel, which it closes.
+     * Returns a session that owns the channel and closes it.
      *
-     * @param repeats whether a write is sent once more when no answer comes in time
+     * @param repeats whether to retry a write once after a timeout
      */
     static Session over(PinnedChannel channel, boolean repeats) {
         PositionedStore store = new RaftStore(channel, repeats);
@@ -47,7 +47,7 @@ final class RaftSession {
         return new AbilitySession(channel::close, keys, new Locks(keys), store, new RaftReplica(channel));
     }
 
-    /** Requests as they are. Positions are log indices. */
+    /** Passes requests to the node unchanged. Revisions are Raft log indices. */
     private static final class RaftStore implements PositionedStore {
         private static final long BETWEEN_QUESTIONS_MS = 10;
 
@@ -68,7 +68,7 @@ final class RaftSession {
         public StoreAnswer answer(StoreRequest request) {
             if (!applies(request, true)) {
                 throw new StoreException(
-                        Kind.INVALID_REQUEST, "ratis cannot " + request.f() + " " + request.json(), null);
+                        Kind.INVALID_REQUEST, "ratis does not support " + request.f() + " " + request.json(), null);
             }
             try {
                 return NodeCall.ask(channel, request);
@@ -81,8 +81,9 @@ final class RaftSession {
         }
 
         /**
-         * Whether every node can carry it out in the same way. Once it is in the log it is too late to refuse: a node that fails there stops, and fails again
-         * after each start. Old positions are known only to nodes that have not loaded a snapshot since.
+         * Returns whether every node can apply the request deterministically. This must be checked before the request
+         * enters the log: a node that fails to apply an entry stops, and fails again on every restart. Historical reads
+         * are not allowed in writing transactions, because a node loses old revisions when it loads a snapshot.
          */
         private static boolean applies(StoreRequest request, boolean old) {
             if (request instanceof Txn txn) {
@@ -95,7 +96,7 @@ final class RaftSession {
                     || (request instanceof Get get && (old || get.at() == 0));
         }
 
-        /** The node has no watches, so it is asked again and again. */
+        /** Emulates a watch by polling, because the node does not support watches. */
         @Override
         public Feed changes(long from) {
             return new Feed() {
@@ -119,13 +120,13 @@ final class RaftSession {
 
                 @Override
                 public void close() {
-                    // nothing is open between two questions
+                    // Polling holds no resources.
                 }
             };
         }
     }
 
-    /** What a node says of its Ratis server and its copy. Positions are log indices. */
+    /** Exposes a node's Raft status and state digests. Revisions are Raft log indices. */
     private static final class RaftReplica implements Replica {
         private final PinnedChannel channel;
 

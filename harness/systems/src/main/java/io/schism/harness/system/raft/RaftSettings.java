@@ -8,28 +8,29 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** What can be set about the Raft store. */
+/** The {@code --set} options of the Ratis store. */
 final class RaftSettings {
     static final Parameter<Read> READ = Parameter.choice(
             "read",
             Read.LINEARIZABLE,
-            "How reads are answered. `linearizable` and `lease`: Ratis' linearizable reads, without and with a leader lease."
-                    + " `default`: the leader answers from its own state, as Ratis does when nothing is set. `logged`: after an"
-                    + " entry of its own was committed. `stale`: each node answers from its own state, however old that is.");
+            "Read mode. `linearizable` and `lease`: Ratis' linearizable reads, without and with a leader lease."
+                    + " `default`: the leader reads its local state, which is the Ratis default. `logged`: the leader"
+                    + " commits a no-op entry before each read. `stale`: any node reads its local state, which may be stale.");
     static final Parameter<Duration> HEARTBEAT = Parameter.duration(
             "heartbeat",
             "100ms",
             Duration.ofMillis(5),
             Duration.ofSeconds(30),
-            "Time between the heartbeats of an idle leader.");
+            "Heartbeat interval of an idle leader.");
     static final Parameter<Duration> ELECTION_TIMEOUT = Parameter.duration(
             "election-timeout",
             "1s",
             Duration.ofMillis(20),
             Duration.ofMinutes(2),
-            "The longest a follower waits for its leader before it starts an election; more than two heartbeats.");
+            "Maximum time a follower waits for the leader before it starts an election. Must exceed two heartbeat"
+                    + " intervals.");
     static final Parameter<Long> SNAPSHOT_THRESHOLD =
-            Parameter.number("snapshot-threshold", 10_000, 10, 10_000_000, "Log entries between two snapshots.");
+            Parameter.number("snapshot-threshold", 10_000, 10, 10_000_000, "Number of log entries between snapshots.");
     static final Parameter<Boolean> PRE_VOTE = Parameter.onOff(
             "pre-vote", true, "Whether a node starts an election only if a majority would vote for it.");
     static final Parameter<Duration> STEP_DOWN_WAIT = Parameter.duration(
@@ -37,28 +38,26 @@ final class RaftSettings {
             "10s",
             Duration.ZERO,
             Duration.ofMinutes(2),
-            "How long a leader that stepped down because it lost its followers does not become a candidate again. If the"
-                    + " next leader is lost meanwhile, there may be none until then.");
+            "How long a leader that stepped down after losing its quorum waits before it becomes a candidate again."
+                    + " If the next leader fails during this time, the cluster may be leaderless until it ends.");
     static final Parameter<Flush> FLUSH = Parameter.choice(
-            "flush",
-            Flush.SAFE,
-            "With `unsafe`, entries are acknowledged before they are on disk (a setting of Ratis).");
+            "flush", Flush.SAFE, "With `unsafe`, Ratis acknowledges entries before they are synced to disk.");
     static final Parameter<Beginning> BEGINNING = Parameter.choice(
             "bootstrap",
             Beginning.COMMON,
-            "Whether all nodes begin with the same first entry. With `per-node`, as Ratis does it, a deposed first leader can"
-                    + " disagree with all later ones for ever.");
+            "Whether all nodes start with the same first log entry. With `per-node`, the Ratis default, the first"
+                    + " leader can diverge permanently from all later leaders.");
     static final Parameter<Append> APPEND = Parameter.choice(
             "append",
             Append.DIRECT,
-            "With `composed`, as Ratis does it when nothing is set, a follower can acknowledge an entry that it never writes"
+            "With `composed`, the Ratis default, a follower can acknowledge an entry that it never writes"
                     + " (`./schism bugs ratis-composed-appends`).");
 
     static final Parameter<Clients> CLIENT = Parameter.choice(
             "client",
             Clients.PINNED,
-            "With `retrying`, a client sends a write once more when no answer comes in time, as many clients do. A lesson:"
-                    + " the first one may have arrived.");
+            "With `retrying`, a client retries a write once after a timeout, as many clients do. This is a deliberate"
+                    + " client bug: the first attempt may have been applied.");
 
     static final List<Parameter<?>> ALL = List.of(
             READ,
@@ -95,16 +94,16 @@ final class RaftSettings {
     }
 
     /**
-     * The settings in force.
+     * Parses and validates the settings, filling in defaults.
      *
-     * @throws IllegalArgumentException for an unknown key, a value that is not allowed, or two values that do not go together
+     * @throws IllegalArgumentException if a key is unknown, a value is invalid, or two values conflict
      */
     static Settings of(Map<String, String> given) {
         Settings settings = Settings.of(ALL, Aliases.settings("ratis", given));
         if (settings.get(ELECTION_TIMEOUT).compareTo(settings.get(HEARTBEAT).multipliedBy(2)) <= 0) {
             throw new IllegalArgumentException("--set election-timeout=" + settings.text(ELECTION_TIMEOUT)
                     + " must be more than twice the heartbeat (" + settings.text(HEARTBEAT)
-                    + "): Ratis waits between twice the heartbeat and the election time-out");
+                    + "), because Ratis picks a random timeout between these two bounds");
         }
         return settings;
     }

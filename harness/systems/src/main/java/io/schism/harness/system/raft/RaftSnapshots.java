@@ -12,14 +12,22 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
-/** Saves the keys of a cluster. Nodes that are put back to them found a new cluster, as those of etcd do. Positions are log indices. */
+/**
+ * Backs up and restores the keys of a Ratis cluster. As in etcd, restored nodes bootstrap a new cluster. Revisions are
+ * Raft log indices.
+ */
 final class RaftSnapshots implements SnapshotControl {
     private static final Duration LOOK = Duration.ofSeconds(5);
 
     private final OperatorClient<PinnedChannel> operator;
     private final Set<Node> joining;
 
-    /** @param joining the nodes that join a cluster at their next start instead of founding one; this removes from it */
+    /**
+     * Creates the control.
+     *
+     * @param joining the nodes that join an existing cluster on their next start; restoring a node removes it from this
+     *     set
+     */
     RaftSnapshots(OperatorClient<PinnedChannel> operator, Set<Node> joining) {
         this.operator = operator;
         this.joining = joining;
@@ -29,7 +37,8 @@ final class RaftSnapshots implements SnapshotControl {
     public Optional<String> refusal() {
         return operator.environment().provisioning().isPresent()
                 ? Optional.empty()
-                : Optional.of("this environment does not give up the data of its nodes; take --env local or docker");
+                : Optional.of(
+                        "this environment gives no access to the nodes' data directories; use --env local or docker");
     }
 
     @Override

@@ -39,9 +39,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.server.RaftServer;
 
-/** One cluster of the Raft store; each node is a JVM on the class path of the harness. */
+/** A cluster of the Ratis store. Each node is a JVM that uses the harness's class path. */
 final class RaftSystem implements TestedSystem {
-    /** A small JVM that starts quickly, of the same version as the harness'. */
+    /** Command for a small, fast-starting JVM from the same JDK as the harness. */
     private static final List<String> JAVA = List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx128m",
@@ -96,16 +96,16 @@ final class RaftSystem implements TestedSystem {
 
     @Override
     public Optional<String> monotonicRefusal() {
-        return Optional.of("a JVM sleeps until absolute times of the kernel's own clock, so a drifting monotonic clock"
-                + " distorts its sleeps more and more; use wall-clock faults, or another system");
+        return Optional.of("the JVM sleeps until absolute deadlines on the kernel's clock, so monotonic clock drift"
+                + " would increasingly distort its sleeps; use wall-clock faults or another system");
     }
 
-    /** Ratis reads a comma as the beginning of a second folder. */
+    /** Rejects paths with a comma, which Ratis treats as a separator between storage directories. */
     @Override
     public void prepare(Path runDirectory) {
         if (runDirectory.toAbsolutePath().toString().contains(",")) {
-            throw new IllegalArgumentException("Ratis cannot keep its data in " + runDirectory.toAbsolutePath()
-                    + ", because the path has a comma; give --runs another folder");
+            throw new IllegalArgumentException("Ratis cannot store its data in " + runDirectory.toAbsolutePath()
+                    + " because the path contains a comma; choose another directory with --runs");
         }
     }
 
@@ -133,13 +133,13 @@ final class RaftSystem implements TestedSystem {
                 settings.get(RaftSettings.APPEND) == Append.COMPOSED);
         List<String> command = new ArrayList<>(JAVA);
         command.addAll(options.arguments());
-        // In the environment, because so many jars would make the command line too long for the process table.
+        // Pass the class path in the environment; it would make the command line too long for the process table.
         return new Launch(command, Map.of("CLASSPATH", System.getProperty("java.class.path")));
     }
 
     @Override
     public DataFiles dataFiles() {
-        // The pattern leaves out the checksum, which has a longer name.
+        // The snapshot pattern excludes the checksum file, whose name has an extra suffix.
         return new DataFiles(List.of("glob:*/current/log_*"), List.of("regex:[^/]+/sm/snapshot\\.\\d+_\\d+"));
     }
 
@@ -153,15 +153,18 @@ final class RaftSystem implements TestedSystem {
                         .map(NodeReport::leader)
                         .filter(leader -> !leader.isEmpty())
                         .map(Node::new)
-                        .filter(environment.nodes()::contains) // faults do not aim at nodes that were added
+                        .filter(environment.nodes()::contains) // faults never target nodes that were added later
                         .toList());
     }
 
-    /** Ratis writes the new term of a follower only when it hears of the leader, and that of a candidate when it asks for votes. */
+    /**
+     * Parses a role change from a log line. Ratis logs a follower's new term only when it learns of the leader, and a
+     * candidate's only when it requests votes, so those lines count too.
+     */
     @Override
     public Optional<RoleTaken> roleTaken(String logLine) {
         if (!logLine.contains(" at term ")) {
-            return Optional.empty(); // nearly all lines, and this is cheap
+            return Optional.empty(); // fast path for nearly all lines
         }
         Matcher role = ROLE.matcher(logLine);
         if (role.find()) {
@@ -186,7 +189,7 @@ final class RaftSystem implements TestedSystem {
 
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
-        // Any answer will do: without a leader there is none, and without a majority only when reads are weak.
+        // Any response counts. Reads fail without a leader and, except in the weak read modes, without a quorum.
         return operator(environment).answer(node, deadline, NodeCall::read).isPresent();
     }
 
@@ -232,7 +235,7 @@ final class RaftSystem implements TestedSystem {
                 settings.get(RaftSettings.CLIENT) == RaftSettings.Clients.RETRYING);
     }
 
-    /** Finds the node that more than half of all nodes take for their leader; only a leader can change anything. */
+    /** Finds the node that a majority reports as leader. Only the leader accepts admin changes. */
     private static final class KnownLeader implements OperatorClient.QuorumFinder<PinnedChannel> {
         @Override
         public Optional<Node> find(OperatorClient<PinnedChannel> operator, Node avoided) {
@@ -248,7 +251,7 @@ final class RaftSystem implements TestedSystem {
 
         @Override
         public String nobody() {
-            return "no majority knows a leader";
+            return "no leader is recognized by a majority";
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The key-value store on Apache Ratis that ships with Schism. */
+/** The {@code ratis} system: the built-in key-value store based on Apache Ratis. */
 public final class RaftType implements SystemType {
     @Override
     public String name() {
@@ -18,8 +18,8 @@ public final class RaftType implements SystemType {
 
     @Override
     public String summary() {
-        return "A replicated key-value store on [Apache Ratis](https://ratis.apache.org) that ships with Schism: one JVM a node,"
-                + " nothing to install.";
+        return "A built-in replicated key-value store based on [Apache Ratis](https://ratis.apache.org). Each node is a"
+                + " JVM; there is nothing to install.";
     }
 
     @Override
@@ -32,13 +32,13 @@ public final class RaftType implements SystemType {
         return """
                 ### Known bugs of Ratis 3.3.0
 
-                Schism found them. `./schism bugs NAME` shows those that have a name here.
+                Schism found these bugs. `./schism bugs NAME` reproduces the named ones.
 
-                - A leader that stops hearing its followers can answer a linearizable read with an old value
-                  (`ratis-linearizable-reads`). So a run of `ratis` is now and then rightly *invalid*. `--set read=logged` does not
+                - A leader that is partitioned from its followers can serve a stale linearizable read
+                  (`ratis-linearizable-reads`). A `ratis` run is therefore occasionally *invalid*. `--set read=logged` does not
                   have this bug.
-                - Composed appends can lose entries (`ratis-composed-appends`). They are off unless `--set append=composed`.
-                - Nodes that begin with first entries of their own can disagree for ever. They begin with a common one unless
+                - Composed appends can lose entries (`ratis-composed-appends`). `--set append=composed` enables them.
+                - Nodes that start with different first log entries can diverge permanently. They share the first entry unless you use
                   `--set bootstrap=per-node`.
                 """;
     }
@@ -53,8 +53,7 @@ public final class RaftType implements SystemType {
         String version = String.valueOf(create().description().get("version"));
         return program.equals(version)
                 ? Optional.empty()
-                : Optional.of("there is no ratis " + program + "; the only version is " + version
-                        + " (Apache Ratis), which comes with Schism");
+                : Optional.of("ratis " + program + " is not available; Schism bundles only Apache Ratis " + version);
     }
 
     @Override

@@ -1,6 +1,6 @@
 /**
- * The system {@code raft}: a key-value store on Apache Ratis that ships with Schism. {@link io.schism.harness.system.raft.RaftType}
- * describes it; what runs inside a node is in {@code raft.node}.
+ * The {@code ratis} system: a built-in key-value store based on Apache Ratis. The entry point is
+ * {@link io.schism.harness.system.raft.RaftType}. The code that runs inside a node is in the {@code node} subpackage.
  */
 @NullMarked
 package io.schism.harness.system.raft;

@@ -36,6 +36,6 @@ class RaftContainersOperatorTest extends OperatorContract {
     @Override
     protected String answer(Action action) {
         assertThat(action).isEqualTo(Action.SNAPSHOT);
-        return "took a snapshot at index [\\d,]+, the one before at [-\\d,]+";
+        return "took a snapshot at index [\\d,]+ \\(previous snapshot: [-\\d,]+\\)";
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SuccessShareStallTest {
-    /** The second request is open from 20 to 30 and times out; the stall ends at 40. */
+    /** The second request is in flight from 20 ns to 30 ns and times out. The stall ends at 40 ns. */
     @ParameterizedTest
     @CsvSource({"25, VALID", "35, INVALID"})
     void excusesOnlyRequestsThatWereOpenDuringAStall(long since, Verdict expected) {

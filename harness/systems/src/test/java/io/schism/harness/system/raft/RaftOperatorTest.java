@@ -30,6 +30,6 @@ class RaftOperatorTest extends OperatorContract {
     @Override
     protected String answer(Action action) {
         assertThat(action).isEqualTo(Action.SNAPSHOT);
-        return "took a snapshot at index [\\d,]+, the one before at [-\\d,]+";
+        return "took a snapshot at index [\\d,]+ \\(previous snapshot: [-\\d,]+\\)";
     }
 }

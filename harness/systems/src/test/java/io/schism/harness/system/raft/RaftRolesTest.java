@@ -7,7 +7,7 @@ import io.schism.results.RoleChange.Role;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Lines of Ratis 3.3.0. */
+/** Parses log lines from Ratis 3.3.0. */
 class RaftRolesTest {
     private final RaftSystem system = new RaftSystem(RaftSettings.of(Map.of()));
 

@@ -39,7 +39,7 @@ class RaftSystemTest extends SystemContract {
             for (int i = 0; i < 500; i++) {
                 String key = "missed" + i % 10;
                 String value = text + i;
-                succeeds("the majority writes", START, () -> store.put(key, value));
+                succeeds("a write with a quorum succeeds", START, () -> store.put(key, value));
             }
             position = session.ability(Replica.class).orElseThrow().standing().position();
         } finally {
@@ -50,7 +50,7 @@ class RaftSystemTest extends SystemContract {
                 Session other = stores.open(number(leader))) {
             Replica replica = session.ability(Replica.class).orElseThrow();
             Digest digest = Await.until("the node has caught up", START, () -> {
-                return succeeds("it answers", START, () -> replica.digest(position));
+                return succeeds("the node responds", START, () -> replica.digest(position));
             });
             assertThat(digest)
                     .isEqualTo(other.ability(Replica.class)
@@ -58,7 +58,8 @@ class RaftSystemTest extends SystemContract {
                             .digest(position)
                             .orElseThrow());
             KeyValue store = session.ability(KeyValue.class).orElseThrow();
-            assertThat(succeeds("it reads", START, () -> store.get("missed9")).map(Versioned::value))
+            assertThat(succeeds("a read on the node succeeds", START, () -> store.get("missed9"))
+                            .map(Versioned::value))
                     .contains("x".repeat(1000) + "499");
         }
         assertThat(environment.logTail(behind, 10_000)).contains("successfully install the entire snapshot");

@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What an answer must look like. Immutable.
+ * The expected shape of a response body. Immutable.
  *
- * @param type its type, such as {@code read_ok}
- * @param fields what it has beside {@code type} and {@code in_reply_to}
+ * @param type the response type, e.g. {@code read_ok}
+ * @param fields the required fields other than {@code type} and {@code in_reply_to}
  */
 public record AnswerForm(String type, Map<String, Kind> fields) {
-    /** What the value of a field must be. */
+    /** The required JSON type of a field. */
     public enum Kind {
         ANY("a value"),
         INTEGER("an integer"),
-        /** Or null, which is how some languages write an empty one. */
+        /** A list, or null, which is how some languages serialize an empty list. */
         LIST("a list"),
         OBJECT("an object");
 
@@ -41,21 +41,21 @@ public record AnswerForm(String type, Map<String, Kind> fields) {
         fields = Map.copyOf(fields);
     }
 
-    /** An answer without fields of its own. */
+    /** Returns the schema of a response with no additional fields. */
     public static AnswerForm of(String type) {
         return new AnswerForm(type, Map.of());
     }
 
-    /** An answer with one field of its own. */
+    /** Returns the schema of a response with one additional field. */
     public static AnswerForm of(String type, String field, Kind kind) {
         return new AnswerForm(type, Map.of(field, kind));
     }
 
-    /** What is wrong with an answer and what would be right, or empty when it can be taken. */
+    /** Describes how the body differs from this schema, or returns empty if it matches. */
     Optional<String> fault(ObjectNode body) {
         String given = body.path("type").asText();
         if (!given.equals(type)) {
-            return Optional.of("its type must be \"" + type + "\", not \"" + Mistakes.quoted(given) + "\"");
+            return Optional.of("\"type\" must be \"" + type + "\", not \"" + Mistakes.quoted(given) + "\"");
         }
         for (Map.Entry<String, Kind> field : new LinkedHashMap<>(fields).entrySet()) {
             JsonNode value = body.get(field.getKey());
@@ -70,7 +70,7 @@ public record AnswerForm(String type, Map<String, Kind> fields) {
         return Optional.empty();
     }
 
-    /** A key that does not belong to the answer, or empty. */
+    /** Returns the first field of the body that this schema does not define, if any. */
     Optional<String> foreign(ObjectNode body) {
         for (String name : (Iterable<String>) body::fieldNames) {
             if (!fields.containsKey(name)

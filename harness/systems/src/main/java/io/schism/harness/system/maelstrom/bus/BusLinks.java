@@ -14,30 +14,30 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Impairs the links between nodes, and between clients and nodes. What a message meets on its link is drawn for each message alone. Services are always
- * reachable, because programs take them for granted. Safe for several threads.
+ * Injects network faults on links between nodes, and between clients and nodes. Random effects are drawn independently
+ * for each message. Services are always reachable, because Maelstrom programs assume so. Thread-safe.
  */
 final class BusLinks implements NetworkControl {
     private final CopyOnWriteArrayList<Effect> effects = new CopyOnWriteArrayList<>();
     private final Consumer<String> narrator;
 
-    /** {@code narrator} is told in a sentence when a cut met no message. */
+    /** Creates links that report to {@code narrator} when a fault is healed without having seen any message. */
     BusLinks(Consumer<String> narrator) {
         this.narrator = narrator;
     }
 
     /**
-     * What becomes of a message.
+     * The effect of the active faults on one message.
      *
-     * @param copies how often it arrives; 0 when it is lost
-     * @param delay nanoseconds by which it is late
+     * @param copies number of copies to deliver; 0 if the message is dropped
+     * @param delay additional delay, in nanoseconds
      */
     record Delivery(int copies, long delay) {
         static final Delivery UNHARMED = new Delivery(1, 0);
         static final Delivery LOST = new Delivery(0, 0);
     }
 
-    /** What happens to a message that is sent on this link now. */
+    /** Applies the active faults to a message that is being sent on this link. */
     Delivery delivery(Node from, Node to) {
         if (effects.isEmpty() || from.equals(to)) {
             return Delivery.UNHARMED;
@@ -63,7 +63,7 @@ final class BusLinks implements NetworkControl {
         return new Delivery(copies, delay);
     }
 
-    /** Whether the link is cut now; a message that arrives then is lost, too. */
+    /** Returns whether the link is partitioned. Checked on arrival, so that messages in flight are dropped too. */
     boolean cut(Node from, Node to) {
         if (effects.isEmpty() || from.equals(to)) {
             return false;
@@ -82,13 +82,13 @@ final class BusLinks implements NetworkControl {
     @Override
     public Optional<String> refusal(LinkImpairment impairment) {
         if (impairment instanceof LinkImpairment.Reset) {
-            return Optional.of("messages have no connections that could be reset; take partition");
+            return Optional.of("the Maelstrom network has no connections to reset; use partition");
         }
         if (impairment instanceof LinkImpairment.Corrupt) {
-            return Optional.of("a damaged message would be no JSON and so be lost; take packet:loss");
+            return Optional.of("a corrupted message would be invalid JSON and be dropped; use packet:loss");
         }
         if (impairment instanceof LinkImpairment.Rate) {
-            return Optional.of("messages are counted, not bytes; take packet:delay");
+            return Optional.of("the Maelstrom network does not model bandwidth; use packet:delay");
         }
         return Optional.empty();
     }
@@ -99,14 +99,14 @@ final class BusLinks implements NetworkControl {
             throw new FaultException(reason);
         });
         if (links.isEmpty()) {
-            throw new FaultException("no link was given to " + impairment.kind() + "; name at least one");
+            throw new FaultException(impairment.kind() + " needs at least one link");
         }
         Effect effect = new Effect(impairment, Set.copyOf(links));
         effects.add(effect);
         return effect;
     }
 
-    /** An impairment in force on some links. */
+    /** An active impairment on a set of links. */
     private final class Effect implements Imposed {
         private final LinkImpairment impairment;
         private final Set<Link> links;
@@ -130,7 +130,7 @@ final class BusLinks implements NetworkControl {
                 return random.nextDouble() < duplicate.probability() ? new Delivery(2, 0) : Delivery.UNHARMED;
             }
             if (impairment instanceof LinkImpairment.Reorder reorder) {
-                // The one that is not delayed overtakes the others.
+                // A message that skips the delay overtakes the delayed ones.
                 return random.nextDouble() < reorder.probability()
                         ? Delivery.UNHARMED
                         : new Delivery(1, reorder.delay().toNanos());

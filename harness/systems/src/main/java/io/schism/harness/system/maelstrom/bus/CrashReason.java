@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** Finds the line that says why a program ended, among what it wrote last. Stateless. */
+/** Extracts the cause of a crash from the tail of a program's standard error. */
 final class CrashReason {
-    /** How runtimes begin that line, whatever they print before and after it. */
+    /** Matches the line in which a language runtime reports a fatal error. */
     private static final Pattern REASON = Pattern.compile(
             // Go, Rust, Zig
             "panic: .*|fatal error: .*|thread .* panicked at .*|thread \\d+ panic: .*"
@@ -19,10 +19,10 @@ final class CrashReason {
                     + " Fatal error: .*"
                     // Elixir, Erlang, Ruby, Haskell
                     + "|\\*\\* \\(.*|.*\\((\\w+::)*\\w*(Error|Exception)\\)|.*: (Prelude|user error).*"
-                    // What a shell or env says of a program that it does not find
+                    // A shell or env that cannot find or execute the program
                     + "|env: .*|.*: (command )?not found|.*: cannot execute.*");
 
-    /** Lines that runtimes print after the reason, and that say nothing. */
+    /** Matches uninformative lines that runtimes print after the error. */
     private static final Pattern NOISE = Pattern.compile(
             "Node\\.js v.*|note: .*|stack backtrace:|goroutine .*|created by .*|exit status \\d+|\\[signal"
                     + " .*|.*\\(0x[0-9a-f?, .x]*\\)|[\\w./*()]+\\(.*\\)|Traceback .*|For more information .*|CallStack"
@@ -30,12 +30,12 @@ final class CrashReason {
 
     private CrashReason() {}
 
-    /** The reason, or else the last line that may be one; empty when there is none. */
+    /** Returns the last fatal error, or else the last unindented line that is not noise. Empty if there is neither. */
     static Optional<String> in(List<String> lines) {
         String fallback = null;
         for (int i = lines.size() - 1; i >= 0; i--) {
             String line = lines.get(i);
-            // The lines of a stack trace are indented, what went wrong is not.
+            // Stack frames are indented; the error message is not.
             if (line.isBlank() || Character.isWhitespace(line.charAt(0))) {
                 continue;
             }
@@ -50,7 +50,7 @@ final class CrashReason {
         return Optional.ofNullable(fallback);
     }
 
-    /** Rust and C++ tell on the next line what happened. */
+    /** Appends the next line for Rust and C++, which print the error message there. */
     private static String whole(String words, List<String> lines, int at) {
         boolean more = (words.startsWith("thread ") && words.endsWith(":")) || words.startsWith("terminate called ");
         return more && at + 1 < lines.size() ? words + " " + lines.get(at + 1).strip() : words;

@@ -8,24 +8,24 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on its way.
+ * A message in flight.
  *
- * @param id of this message in the run, from 1
- * @param origin who really sent it: programs forward the message of a client with the client's name as {@code src}
- * @param src the sender that it names
- * @param dest the receiver
- * @param body the body as JSON, exactly as it was sent
- * @param sent when it was sent, on the clock of {@link System#nanoTime()}
+ * @param id sequence number of the message in this run, starting at 1
+ * @param origin the actual sender; differs from {@code src} when a node forwards a request under the client's name
+ * @param src the sender that the message declares
+ * @param dest the recipient
+ * @param body the JSON body, exactly as it was sent
+ * @param sent the send time, from {@link System#nanoTime()}
  */
 public record Envelope(long id, String origin, String src, String dest, String body, long sent) {
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** What a node reads from its standard input, without the end of the line. */
+    /** Returns the JSON line to write to the recipient's standard input, without the newline. */
     public String line() {
         return "{\"id\":" + id + ",\"src\":" + quoted(src) + ",\"dest\":" + quoted(dest) + ",\"body\":" + body + "}";
     }
 
-    /** A name as JSON. */
+    /** Formats a name as a JSON string, with a fast path for names that need no escaping. */
     static String quoted(String name) {
         for (int i = 0; i < name.length(); i++) {
             char letter = name.charAt(i);
@@ -41,12 +41,12 @@ public record Envelope(long id, String origin, String src, String dest, String b
     }
 
     /**
-     * What stands in a line that a node has written.
+     * The fields of a message that a node wrote.
      *
-     * @param src the sender that it names, or null
-     * @param dest the receiver, or null
-     * @param body the body, or null when it has none that is an object
-     * @param foreign a key that no message has, or null
+     * @param src the declared sender, or null
+     * @param dest the recipient, or null
+     * @param body the body, or null if it is missing or not an object
+     * @param foreign a top-level key that the protocol does not define, or null
      */
     record Written(
             @Nullable String src,
@@ -55,14 +55,14 @@ public record Envelope(long id, String origin, String src, String dest, String b
             @Nullable String foreign) {}
 
     /**
-     * Reads a line of a node. The body is checked to be JSON, but not taken apart: most messages are only passed on.
+     * Parses a line of node output. The body is validated but not deserialized, since most messages are only forwarded.
      *
-     * @throws IOException when the line is not one JSON object
+     * @throws IOException if the line is not exactly one JSON object
      */
     static Written read(String line) throws IOException {
         try (JsonParser parser = JSON.createParser(line)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
-                throw new IOException("no JSON object");
+                throw new IOException("not a JSON object");
             }
             String src = null;
             String dest = null;

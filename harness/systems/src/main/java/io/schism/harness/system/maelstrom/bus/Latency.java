@@ -4,22 +4,23 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * How long messages between nodes take. Immutable.
+ * The latency of messages between nodes. Immutable.
  *
- * @param distribution how they vary around it
+ * @param mean the mean latency
+ * @param distribution the distribution around the mean
  */
 public record Latency(Duration mean, Distribution distribution) {
-    /** How latencies vary. */
+    /** Probability distributions of latency. */
     public enum Distribution {
         /** Always the mean. */
         CONSTANT,
-        /** Anything from nothing to twice the mean. */
+        /** Uniform between zero and twice the mean. */
         UNIFORM,
-        /** Mostly short, sometimes many times the mean. */
+        /** Exponential: usually short, occasionally many times the mean. */
         EXPONENTIAL
     }
 
-    /** Nanoseconds that one message takes. */
+    /** Samples the latency of one message, in nanoseconds. */
     long draw() {
         long nanos = mean.toNanos();
         if (nanos == 0) {

@@ -7,35 +7,35 @@ import java.util.concurrent.Delayed;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Hands messages to one receiver, each when it is due, on a thread of its own. Messages that are due at the same time keep their order. Safe for several
- * threads.
+ * A delay queue that delivers messages to one recipient on a dedicated thread. Messages with the same delivery time are
+ * delivered in the order they were sent. Thread-safe.
  */
 public final class Mailbox implements AutoCloseable {
     private final DelayQueue<Letter> queue = new DelayQueue<>();
     private final Handler handler;
     private final Thread thread;
 
-    /** What a receiver does; called by one thread. */
+    /** Consumes delivered messages. Called only from the delivery thread. */
     public interface Handler {
         /**
-         * Takes a message.
+         * Handles a message.
          *
-         * @throws IOException when the receiver is gone; it gets no more
+         * @throws IOException if the recipient is gone; this stops delivery
          */
         void take(Envelope message) throws IOException;
 
-        /** Nothing more is due now. */
+        /** Called when no further message is due yet. */
         default void idle() throws IOException {}
     }
 
-    /** Starts the thread, which ends with the mailbox or when the handler cannot take a message. */
+    /** Starts the delivery thread, which runs until the mailbox is closed or the handler throws. */
     public Mailbox(String name, Handler handler) {
         this.handler = handler;
         this.thread = DaemonThread.of("schism-mail-" + name, this::deliver);
         thread.start();
     }
 
-    /** Puts a message in; {@code due} is on the clock of {@link System#nanoTime()}. */
+    /** Schedules a message for delivery at {@code due}, a {@link System#nanoTime()} value. */
     public void put(Envelope message, long due) {
         queue.put(new Letter(message, due));
     }

@@ -16,27 +16,29 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
- * Carries all messages of one run. Names are those of the protocol: nodes {@code n0}, {@code n1}, …, clients {@code c1}, {@code c2}, …, services by their
- * own. Messages between nodes, and between nodes and services, take the latency; those of clients take none, since a slow client hides anomalies. Safe
- * for several threads.
+ * Routes all messages of one run. Addresses follow Maelstrom: nodes are {@code n0}, {@code n1}, …, clients are
+ * {@code c1}, {@code c2}, …, and services have names such as {@code lin-kv}.
+ *
+ * <p>The configured latency applies between nodes, and between nodes and services. Client messages have no latency,
+ * because slow clients hide anomalies. Thread-safe.
  */
 public final class MessageBus implements AutoCloseable {
-    /** The name under which the harness itself asks nodes; faults do not touch its messages. */
+    /** Address from which the harness sends its own requests. Faults do not affect these messages. */
     static final String OPERATOR = "c0";
 
-    /** After so many requests of one type without any answer, the user is told. */
+    /** Number of requests without a response after which a node counts as unresponsive. */
     private static final int SUSPICIOUS = 3;
-    /** In place of a number: the node does answer them. */
+    /** Sentinel count for a node that has responded to a request type at least once. */
     private static final Integer ANSWERS = -1;
 
     private static final long LATEST_COPY = 200_000_000;
 
     private final Map<String, Recipient> recipients = new ConcurrentHashMap<>();
     private final Map<String, Node> nodes = new ConcurrentHashMap<>();
-    /** How many requests no answer came to, by node and type. */
+    /** Number of requests without a response, by node and request type. */
     private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
 
-    /** How many requests of clients each node left without an answer since its last one. */
+    /** Number of consecutive client requests without a response, by node. */
     private final Map<String, Integer> silence = new ConcurrentHashMap<>();
 
     private final LongAdder cutOff = new LongAdder();
@@ -52,17 +54,17 @@ public final class MessageBus implements AutoCloseable {
     private volatile boolean begun;
     private volatile boolean closed;
 
-    /** A bus without listeners for messages. */
+    /** Creates a bus without message listeners. */
     public MessageBus(Latency latency, Consumer<String> narrator) {
         this(latency, narrator, message -> {}, message -> {});
     }
 
     /**
-     * A bus with listeners for messages.
+     * Creates a bus with message listeners.
      *
-     * @param narrator told in a sentence what a user should know at once
-     * @param sent told of every message when it is sent
-     * @param received told of every message when it arrives
+     * @param narrator receives warnings to show to the user immediately
+     * @param sent called for every message when it is sent
+     * @param received called for every message when it is delivered
      */
     public MessageBus(
             Latency latency, Consumer<String> narrator, Consumer<Envelope> sent, Consumer<Envelope> received) {
@@ -75,65 +77,65 @@ public final class MessageBus implements AutoCloseable {
         recipients.put(OPERATOR, operator);
     }
 
-    /** Somebody who gets messages. */
+    /** A node, client or service that receives messages. */
     @FunctionalInterface
     public interface Recipient {
-        /** Takes a message that is due at this time of {@link System#nanoTime()}; must not wait. */
+        /** Accepts a message for delivery at {@code due}, a {@link System#nanoTime()} value. Must not block. */
         void receive(Envelope message, long due);
     }
 
-    /** From now on every message is written to this file. */
+    /** Starts logging every message to the given file. */
     public void record(Path file) throws IOException {
         log.open(file);
     }
 
-    /** Times in that file are those of the history, in which it is this time now. */
+    /** Aligns the message log's timestamps with the history, whose clock currently reads {@code nanos}. */
     public void historyBegins(long nanos) {
         begun = true;
         log.begin(nanos);
     }
 
-    /** Whether the cluster was ready once. */
+    /** Returns whether the history has started, which means that cluster startup succeeded. */
     boolean begun() {
         return begun;
     }
 
-    /** What nodes did against the protocol. */
+    /** Returns the protocol violations recorded so far. */
     public Mistakes mistakes() {
         return mistakes;
     }
 
-    /** Impairs the links between nodes, and between clients and nodes. */
+    /** Returns the control for network faults between nodes, and between clients and nodes. */
     public NetworkControl links() {
         return links;
     }
 
-    /** How many messages were sent between nodes, or between nodes and services. */
+    /** Returns the number of messages sent between nodes, or between nodes and services. */
     public long betweenNodes() {
         return log.betweenNodes();
     }
 
-    /** How many of these a node has sent. */
+    /** Returns the number of messages that a node has sent to nodes and services. */
     public long sentBy(Node node) {
         return log.sentBy(node.name());
     }
 
-    /** How many messages did not arrive. */
+    /** Returns the number of messages that were not delivered. */
     public long lost() {
         return log.lost();
     }
 
-    /** These nodes exist, whether they run or not. */
+    /** Declares the nodes of the cluster, whether or not they are running. */
     public void nodes(List<Node> all) {
         all.forEach(node -> nodes.put(node.name(), node));
     }
 
-    /** From now on messages to this name go here. */
+    /** Registers the recipient for an address, replacing any previous one. */
     public void join(String name, Recipient recipient) {
         recipients.put(name, recipient);
     }
 
-    /** Ends what {@link #join} began, unless another recipient has taken the name since. */
+    /** Unregisters a recipient, unless another one has since been registered for the address. */
     void leave(String name, Recipient recipient) {
         recipients.remove(name, recipient);
     }
@@ -142,7 +144,7 @@ public final class MessageBus implements AutoCloseable {
         return operator;
     }
 
-    /** Nodes that answered none of the last requests of clients, which are at least three, in order. */
+    /** Returns the nodes that did not respond to their last three or more client requests, sorted. */
     public List<String> silentNodes() {
         return nodes.values().stream()
                 .sorted()
@@ -151,12 +153,14 @@ public final class MessageBus implements AutoCloseable {
                 .toList();
     }
 
-    /** Whether somebody reads what is sent to this node. */
+    /** Returns whether a running process is registered for this node. */
     boolean runs(String node) {
         return recipients.containsKey(node);
     }
 
-    /** How many requests of clients got no answer because a fault held them back, or hit their node. */
+    /**
+     * Returns the number of client requests that got no response because a fault dropped them or took their node down.
+     */
     public long cutOff() {
         return cutOff.sum();
     }
@@ -165,7 +169,7 @@ public final class MessageBus implements AutoCloseable {
         cutOff.increment();
     }
 
-    /** The node has answered a request of this type. */
+    /** Records that the node responded to a request of this type. */
     void answered(String node, String type) {
         silence.remove(node);
         if (!ANSWERS.equals(unanswered.get(node + " " + type))) {
@@ -173,7 +177,10 @@ public final class MessageBus implements AutoCloseable {
         }
     }
 
-    /** The node has not answered a request of this type. If it never did, the network is hardly the reason, so the user is told. */
+    /**
+     * Records a request that got no response. Warns if the node has never responded to this request type, because the
+     * cause is then more likely the program than the network.
+     */
     void unanswered(String node, String type) {
         silence.merge(node, 1, Integer::sum);
         Integer count = unanswered.computeIfPresent(
@@ -185,11 +192,11 @@ public final class MessageBus implements AutoCloseable {
                     node,
                     "silent about " + type,
                     Weight.HARMLESS,
-                    node + " has not answered any " + type + " yet" + streams.lastWords());
+                    node + " has not responded to any " + type + " request yet" + streams.lastWords());
         }
     }
 
-    /** A client with a new name. */
+    /** Creates and registers a client with a new address. */
     Requester client() {
         String name = "c" + clients.incrementAndGet();
         Requester client = new Requester(name, this);
@@ -197,7 +204,7 @@ public final class MessageBus implements AutoCloseable {
         return client;
     }
 
-    /** Sends a message of a client or a service. */
+    /** Sends a message from a client or a service. */
     public void send(String from, String dest, String body) {
         send(from, from, dest, body);
     }
@@ -212,15 +219,14 @@ public final class MessageBus implements AutoCloseable {
         Recipient recipient = recipients.get(dest);
         if (recipient == null) {
             lost(message, nodes.containsKey(dest) ? "down" : "nobody");
-            // A client that gave up is gone, and the answer it waited for may still come.
+            // A late response to a client that timed out and was closed is not a violation.
             if (!nodes.containsKey(dest) && !client(dest)) {
                 mistakes.add(
                         origin,
                         "to a node that does not exist",
                         Weight.GRAVE,
-                        origin + " sent a message to \"" + Mistakes.quoted(dest)
-                                + "\", but there is no node of that name: " + Mistakes.quoted(body) + "; there are "
-                                + String.join(", ", known()));
+                        origin + " sent a message to unknown destination \"" + Mistakes.quoted(dest) + "\": "
+                                + Mistakes.quoted(body) + "; valid destinations are " + String.join(", ", known()));
             }
             return;
         }
@@ -231,13 +237,13 @@ public final class MessageBus implements AutoCloseable {
         }
         long due = message.sent() + (between ? latency.draw() : 0) + delivery.delay();
         for (int copy = 0; copy < delivery.copies(); copy++) {
-            // A copy comes later than the original, so that something else can happen in between.
+            // Delay duplicates, so that other events can happen between the original and the duplicate.
             recipient.receive(
                     message, copy == 0 ? due : due + ThreadLocalRandom.current().nextLong(LATEST_COPY));
         }
     }
 
-    /** Called when a message reaches its receiver; false when the link was cut while it was on its way. */
+    /** Records the arrival of a message. Returns false, and drops it, if its link was partitioned in the meantime. */
     public boolean arrives(Envelope message) {
         if (!direct(message) && links.cut(end(message.origin()), end(message.dest()))) {
             lost(message, "cut");
@@ -248,7 +254,7 @@ public final class MessageBus implements AutoCloseable {
         return true;
     }
 
-    /** A message to a node that is not there any more. */
+    /** Records a message as lost because its recipient has exited. */
     void undelivered(Envelope message) {
         lost(message, "down");
     }
@@ -262,7 +268,7 @@ public final class MessageBus implements AutoCloseable {
         }
     }
 
-    /** Whether no fault touches it: services are always reachable, and so are nodes for the operator. */
+    /** Returns whether the message is exempt from faults, as all traffic to and from services or the harness is. */
     private boolean direct(Envelope message) {
         return message.origin().equals(OPERATOR)
                 || message.dest().equals(OPERATOR)
@@ -270,7 +276,10 @@ public final class MessageBus implements AutoCloseable {
                 || (!client(message.dest()) && !nodes.containsKey(message.dest()));
     }
 
-    /** Whether a node gets it before it has answered its introduction: the introduction itself, and answers of services it may need for that. */
+    /**
+     * Returns whether the message may be delivered before the node completes its handshake. This applies to the
+     * handshake itself, and to service responses that the node may need in order to complete it.
+     */
     boolean early(Envelope message) {
         return message.origin().equals(OPERATOR) || (!client(message.origin()) && !nodes.containsKey(message.origin()));
     }
@@ -283,7 +292,7 @@ public final class MessageBus implements AutoCloseable {
         return name.length() > 1 && name.charAt(0) == 'c' && Character.isDigit(name.charAt(1));
     }
 
-    /** Nodes, then services. */
+    /** Returns the valid destinations: nodes first, then services. */
     private Set<String> known() {
         Set<String> known = new LinkedHashSet<>();
         nodes.values().stream().sorted().map(Node::name).forEach(known::add);
@@ -291,7 +300,7 @@ public final class MessageBus implements AutoCloseable {
         return known;
     }
 
-    /** Takes a line that a node wrote to its standard output. */
+    /** Validates and routes a line that a node wrote to its standard output. */
     void heard(String node, String line) {
         Envelope.Written written;
         try {
@@ -304,9 +313,9 @@ public final class MessageBus implements AutoCloseable {
                     meant ? Weight.GRAVE : Weight.HARMLESS,
                     meant
                             ? node + " sent a message that is not valid JSON: " + Mistakes.quoted(line)
-                                    + "; a message is one whole JSON object on one line"
+                                    + "; each message must be one complete JSON object on a single line"
                             : node + " wrote \"" + Mistakes.quoted(line)
-                                    + "\" to standard output, which is for messages alone; print it to standard error");
+                                    + "\" to standard output, which is reserved for messages; log to standard error instead");
             return;
         }
         String dest = written.dest();
@@ -316,9 +325,11 @@ public final class MessageBus implements AutoCloseable {
                     node,
                     "malformed",
                     Weight.GRAVE,
-                    node + " sent a message without "
-                            + (dest == null ? "a \"dest\" that is a string" : "a \"body\" that is an object") + ": "
-                            + Mistakes.quoted(line) + "; it needs \"src\", \"dest\" and \"body\"");
+                    node + " sent a message whose "
+                            + (dest == null
+                                    ? "\"dest\" is missing or not a string"
+                                    : "\"body\" is missing or not an object")
+                            + ": " + Mistakes.quoted(line) + "; every message needs \"src\", \"dest\" and \"body\"");
             return;
         }
         if (written.foreign() != null) {
@@ -326,9 +337,8 @@ public final class MessageBus implements AutoCloseable {
                     node,
                     "foreign key",
                     Weight.HARMLESS,
-                    node + " sent a message with the key \"" + Mistakes.quoted(written.foreign())
-                            + "\" beside its body; only \"src\", \"dest\" and \"body\" belong there: "
-                            + Mistakes.quoted(line));
+                    node + " sent a message with the unknown top-level key \"" + Mistakes.quoted(written.foreign())
+                            + "\"; only \"src\", \"dest\" and \"body\" are allowed: " + Mistakes.quoted(line));
         }
         String src = written.src();
         if (src == null || !(client(src) || nodes.containsKey(src))) {
@@ -337,19 +347,19 @@ public final class MessageBus implements AutoCloseable {
                     "wrong sender",
                     Weight.HARMLESS,
                     node + " sent a message whose \"src\" is "
-                            + (src == null ? "missing" : "\"" + Mistakes.quoted(src) + "\"") + "; it should be \""
+                            + (src == null ? "missing" : "\"" + Mistakes.quoted(src) + "\"") + "; expected \""
                             + node + "\": " + Mistakes.quoted(line));
             src = node;
         }
         send(node, src, dest, body);
     }
 
-    /** Whether the run is over, so that the end of a node means nothing. */
+    /** Returns whether the run is over, after which a node may exit without a violation. */
     boolean closed() {
         return closed;
     }
 
-    /** Ends the record. */
+    /** Marks the run as over and closes the message log. */
     @Override
     public void close() {
         closed = true;

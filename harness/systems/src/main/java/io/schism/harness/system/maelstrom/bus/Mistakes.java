@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What nodes did against the protocol. The first of each kind is told at once and kept in full; others are counted. Safe for several threads.
+ * Collects protocol violations. The first violation of each kind is logged immediately and stored; repeats are only
+ * counted. Thread-safe.
  */
 public final class Mistakes {
     private static final int LONGEST = 200;
@@ -19,32 +20,32 @@ public final class Mistakes {
         this.narrator = narrator;
     }
 
-    /** How bad a mistake is. */
+    /** The severity of a violation. */
     public enum Weight {
-        /** The harness went on as if it had not happened. */
+        /** Reported to the user, but does not affect the verdict. */
         HARMLESS,
-        /** The node broke the protocol, so the run cannot be valid. */
+        /** Makes the run invalid. */
         GRAVE
     }
 
     /**
-     * A mistake.
+     * A protocol violation.
      *
-     * @param node who made it
-     * @param weight how bad it is
-     * @param sentence which message, what was wrong and what would have been right
-     * @param times how often this node made it
+     * @param node the node that first committed it
+     * @param weight its severity
+     * @param sentence a description with the offending message, the problem and the expected behaviour
+     * @param times the number of occurrences: on this node for errors, on all nodes for warnings
      */
     public record Mistake(String node, Weight weight, String sentence, long times) {}
 
     /**
-     * Takes a mistake.
+     * Records a violation.
      *
-     * @param kind the same word for the same mistake
-     * @param sentence one sentence that begins with the node
+     * @param kind the deduplication key; repeats of a violation must use the same key
+     * @param sentence a one-line description that starts with the node's name
      */
     public void add(String node, String kind, Weight weight, String sentence) {
-        // What does no harm is told once for all nodes.
+        // Errors are deduplicated per node, warnings across all nodes.
         String key = weight == Weight.GRAVE ? node + " " + kind : kind;
         synchronized (found) {
             Mistake before = found.get(key);
@@ -60,14 +61,14 @@ public final class Mistakes {
         narrator.accept(sentence);
     }
 
-    /** All of them, in the order in which they were first made. */
+    /** Returns all violations, in order of first occurrence. */
     public List<Mistake> all() {
         synchronized (found) {
             return new ArrayList<>(found.values());
         }
     }
 
-    /** The text as a sentence can quote it: one line, not too long, without control characters. */
+    /** Prepares node output for use in a message: replaces control characters with spaces and truncates long text. */
     public static String quoted(String text) {
         String line = text.replaceAll("\\p{Cntrl}", " ");
         return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + "…";

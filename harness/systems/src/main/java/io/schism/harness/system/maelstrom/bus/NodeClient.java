@@ -14,11 +14,14 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A client of one node: one attempt a request, with a deadline. Used by one thread at a time, but closed by any. */
+/**
+ * A client of one node. Requests have a timeout and are never retried. Not thread-safe, except that any thread may call
+ * {@link #close}.
+ */
 public final class NodeClient implements AutoCloseable {
-    /** Errors of the protocol after which the request certainly had no effect. */
+    /** Maelstrom's definite error codes: the request did not take effect. */
     private static final Set<Integer> DEFINITE = Set.of(1, 10, 11, 12, 14, 20, 21, 22, 30);
-    /** Those that say that the node does not serve now. */
+    /** Error codes that mean the node is unavailable: node-not-found and temporarily-unavailable. */
     private static final Set<Integer> NOT_SERVING = Set.of(1, 11);
 
     private static final int NOT_SUPPORTED = 10;
@@ -29,7 +32,7 @@ public final class NodeClient implements AutoCloseable {
     private final String node;
     private final Duration patience;
 
-    /** {@code patience} is the deadline of every request. */
+    /** Creates a client whose requests time out after {@code patience}. */
     public NodeClient(MessageBus bus, String node, Duration patience) {
         this.bus = bus;
         this.requester = bus.client();
@@ -38,31 +41,31 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /**
-     * What a node has answered.
+     * A response from a node.
      *
-     * @param node who answered
-     * @param body the answer
+     * @param node the node that responded
+     * @param body the response body
      */
     public record NodeAnswer(String node, ObjectNode body) {
-        /** The code when it is an error, else -1. */
+        /** Returns the error code, or -1 if this is not an error or has no code. */
         public int error() {
             return body.path("type").asText().equals("error")
                     ? body.path("code").asInt(-1)
                     : -1;
         }
 
-        /** A field as histories keep it: {@link Long}, {@link String}, {@link java.util.List}, {@link Map}, … */
+        /** Returns a field as a history value: {@link Long}, {@link String}, {@link java.util.List}, {@link Map}, … */
         public @Nullable Object value(String field) {
             JsonNode value = body.get(field);
             return value == null ? null : Requester.JSON.convertValue(value, Object.class);
         }
 
-        /** A field that is a list; empty when it is null. */
+        /** Returns a list field, treating null as an empty list. */
         public List<?> list(String field) {
             return value(field) instanceof List<?> list ? list : List.of();
         }
 
-        /** How the operation ended: as the function says, or by the error. */
+        /** Converts an error response to an outcome by its code, and any other response with {@code success}. */
         public Outcome outcome(boolean readOnly, Function<NodeAnswer, Outcome> success) {
             if (!body.path("type").asText().equals("error")) {
                 return success.apply(this);
@@ -75,7 +78,7 @@ public final class NodeClient implements AutoCloseable {
             if (DEFINITE.contains(error())) {
                 return Outcome.fail(errorKind(ErrorKind.PRECONDITION_FAILED), words);
             }
-            // Not a refusal by the data: the node did not get to its data.
+            // An indefinite error is not a failed precondition. A read has no effect, so it can still be a failure.
             return readOnly
                     ? Outcome.fail(ErrorKind.OTHER, "other: " + words)
                     : Outcome.info(errorKind(ErrorKind.UNCLASSIFIED), words);
@@ -93,21 +96,21 @@ public final class NodeClient implements AutoCloseable {
         }
     }
 
-    /** Its name in the network. */
+    /** Returns this client's address, e.g. {@code c1}. */
     public String name() {
         return requester.name();
     }
 
-    /** Sends a request and does not wait for the answer. */
+    /** Sends a request without waiting for the response. */
     public void tell(String type, Map<String, ?> fields) {
         requester.tell(node, type, fields);
     }
 
     /**
-     * Asks the node and waits for the answer.
+     * Sends a request and waits for the response.
      *
-     * @param form what the answer must look like unless it is an error; one that does not is a {@link Mistakes mistake} of the node
-     * @throws StoreException when no answer came in time, or a wrong one
+     * @param form the schema of a successful response; a mismatch is recorded as a {@link Mistakes protocol violation}
+     * @throws StoreException if the node is not running, the request times out or the response is malformed
      */
     public NodeAnswer ask(String type, Map<String, ?> fields, AnswerForm form) {
         if (!bus.runs(node)) {
@@ -134,21 +137,22 @@ public final class NodeClient implements AutoCloseable {
                                 reply.node(),
                                 "foreign key in " + type,
                                 Weight.HARMLESS,
-                                reply.node() + " answered " + type + " with the unknown key \"" + Mistakes.quoted(key)
-                                        + "\", which was ignored: " + Mistakes.quoted(body.toString())));
+                                reply.node() + " responded to " + type + " with the unknown key \""
+                                        + Mistakes.quoted(key) + "\", which was ignored: "
+                                        + Mistakes.quoted(body.toString())));
         return new NodeAnswer(reply.node(), body);
     }
 
     /**
-     * Notes a wrong answer as a {@link Mistakes mistake} of the node.
+     * Records a malformed response as a {@link Mistakes protocol violation}.
      *
-     * @param fault what is wrong with it and what would be right
-     * @return the whole sentence
+     * @param fault the problem and the expected behaviour
+     * @return the complete violation message
      */
     public String wrong(String type, NodeAnswer answer, String fault) {
-        String sentence = answer.node() + " answered " + type + " with "
+        String sentence = answer.node() + " responded to " + type + " with "
                 + Mistakes.quoted(answer.body().toString()) + ": " + fault;
-        bus.mistakes().add(answer.node(), "answer to " + type, Weight.GRAVE, sentence);
+        bus.mistakes().add(answer.node(), "response to " + type, Weight.GRAVE, sentence);
         return sentence;
     }
 
@@ -159,11 +163,11 @@ public final class NodeClient implements AutoCloseable {
         }
         return new StoreException(
                 StoreException.Kind.TIMEOUT,
-                node + " did not answer " + type + " within " + patience.toMillis() + " ms",
+                node + " did not respond to " + type + " within " + patience.toMillis() + " ms",
                 null);
     }
 
-    /** Tells of errors that are hardly meant: exceptions of the program, and requests that it does not know. */
+    /** Warns about errors that are probably unintended: missing codes, crashes and unsupported request types. */
     private void noteError(String type, NodeAnswer answer) {
         String text = Mistakes.quoted(answer.body().path("text").asText("no text"));
         if (!answer.body().path("code").isIntegralNumber()) {
@@ -172,16 +176,15 @@ public final class NodeClient implements AutoCloseable {
                             answer.node(),
                             "error without a code",
                             Weight.HARMLESS,
-                            answer.node() + " answered " + type
-                                    + " with an error without a \"code\" that is an integer: " + text
-                                    + "; whether the request had an effect is unknown");
+                            answer.node() + " responded to " + type + " with an error that has no integer \"code\": "
+                                    + text + "; the outcome of the request is indeterminate");
         } else if (answer.error() == CRASH) {
             bus.mistakes()
                     .add(
                             answer.node(),
                             "crash in " + type + " " + text.replaceAll("\\d+", ""),
                             Weight.HARMLESS,
-                            answer.node() + " answered " + type + " with error 13: " + text);
+                            answer.node() + " responded to " + type + " with error 13: " + text);
         } else if (answer.error() == NOT_SUPPORTED) {
             bus.mistakes()
                     .add(
@@ -192,21 +195,19 @@ public final class NodeClient implements AutoCloseable {
         }
     }
 
-    /** Notes that a node read 0 where there is no value. */
+    /** Warns that the node returned 0 instead of null for a missing key. */
     public void noteZero() {
         bus.mistakes()
                 .add(
                         node,
                         "zero",
                         Weight.HARMLESS,
-                        node
-                                + " read 0 from a key that has no value; it was taken for null, which is the right"
-                                + " answer");
+                        node + " returned 0 for a key that does not exist; expected null, so it was treated as null");
     }
 
-    /** What to say of a node that does not know a request of its workload. */
+    /** Formats the message for a node that does not support a request type of its workload. */
     static String unknown(String node, String type) {
-        return node + " does not know `" + type + "`; is your program for another workload?";
+        return node + " does not support `" + type + "`; is your program for another workload?";
     }
 
     @Override

@@ -12,9 +12,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What one start of a node writes to standard error: goes to a file, which does not grow without end, and its last lines stay here. Safe for several threads. */
+/**
+ * Captures the standard error of one node process. Appends it to a size-limited file and keeps the tail in memory.
+ * Thread-safe.
+ */
 final class NodeLog {
-    /** A node that logs every message of a storm must not fill the disk. */
+    /** Size limit of the file, so that a node that logs every message of a message storm cannot fill the disk. */
     private static final long MOST_IN_FILE = 50_000_000;
 
     private static final int KEPT = 32_000;
@@ -24,7 +27,7 @@ final class NodeLog {
     private final StringBuilder last = new StringBuilder();
     private final Thread reader;
 
-    /** {@code listener} is told every line, and must not wait. */
+    /** Starts capturing. {@code listener} is called for every line and must not block. */
     NodeLog(String node, Process process, Path file, Consumer<String> listener) {
         this.file = file;
         this.listener = listener;
@@ -43,13 +46,13 @@ final class NodeLog {
                 if (room > 0) {
                     room -= read;
                     copy.write(part, 0, read);
-                    copy.write(room > 0 ? "" : "\n… the rest was left out: this file is long enough\n");
+                    copy.write(room > 0 ? "" : "\n… truncated: the log reached its size limit\n");
                     copy.flush();
                 }
                 tell(line.append(part, 0, read));
             }
         } catch (IOException killed) {
-            // Its streams end with it. A full disk costs the log, not the run.
+            // The stream closes when the process dies. A full disk loses the log but must not fail the run.
         }
     }
 
@@ -67,12 +70,12 @@ final class NodeLog {
         }
     }
 
-    /** Its last lines. */
+    /** Returns the most recent lines. */
     synchronized List<String> lines() {
         return last.toString().lines().toList();
     }
 
-    /** Waits a second at most until all is read that a dead process has written. */
+    /** Waits up to one second for the remaining output of an exited process. */
     void awaitEnd() {
         try {
             reader.join(1_000);

@@ -18,20 +18,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The standard input and output of one start of a node. The node is introduced first ({@code init}, and {@code topology} where the workload has one);
- * messages of clients and of other nodes wait until it has answered. Safe for several threads.
+ * Connects the standard input and output of one node process to the bus. A handshake comes first ({@code init}, then
+ * {@code topology} if the workload has one). Messages from clients and other nodes are buffered until it completes.
+ * Thread-safe.
  */
 public final class NodeStreams implements MessageBus.Recipient {
-    /** 128 and the number of the signal, as shells count. */
+    /** Exit codes for SIGKILL and SIGTERM (128 + signal number). */
     private static final List<Integer> KILLED = List.of(128 + 9, 128 + 15);
 
-    /** How long the answer to {@code init} may take: a JVM or a compiler may have to start first, on a busy machine. */
+    /** Timeout for {@code init}. Generous, because a JVM or a compiler may have to start on a busy machine. */
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(30);
 
-    /** And each answer after that. */
+    /** Timeout for each later handshake request. */
     private static final Duration NEXT_ANSWER = Duration.ofSeconds(10);
 
-    /** A whole message without a newline is no half of a longer one when nothing follows for so long. In nanoseconds. */
+    /** Nanoseconds without output after which a complete JSON message is considered to be missing its newline. */
     private static final long UNFINISHED = 2_000_000_000;
 
     private final String name;
@@ -42,17 +43,17 @@ public final class NodeStreams implements MessageBus.Recipient {
     private final Mailbox mailbox;
     private final List<Envelope> waiting = new ArrayList<>();
     private volatile boolean ready;
-    /** What it is asked now, before it is ready. */
+    /** Type of the handshake request in progress. */
     private volatile String question = "init";
-    /** Why it will never be ready, or empty. */
+    /** The error that failed the handshake, or an empty string. */
     private volatile String hopeless = "";
 
     /**
-     * Takes over the streams of a process and introduces it to the cluster.
+     * Attaches to the streams of a process and starts the handshake.
      *
-     * @param log where its standard error goes; what is there stays
-     * @param listener told every line that it writes to standard error
-     * @param introduction what it is asked before everything else, by type, in this order
+     * @param log the file to which standard error is appended
+     * @param listener called for every line of standard error
+     * @param introduction the fields of each handshake request, by type, in the order to send them
      */
     public NodeStreams(
             String name,
@@ -67,24 +68,24 @@ public final class NodeStreams implements MessageBus.Recipient {
         this.log = new NodeLog(name, process, log, listener);
         this.mailbox = new Mailbox(name, new Input(process.getOutputStream()));
         bus.join(name, this);
-        DaemonThread.start("schism-hears-" + name, this::hear);
-        DaemonThread.start("schism-greets-" + name, () -> introduce(new LinkedHashMap<>(introduction)));
+        DaemonThread.start("schism-stdout-" + name, this::hear);
+        DaemonThread.start("schism-handshake-" + name, () -> introduce(new LinkedHashMap<>(introduction)));
     }
 
-    /** Whether it runs and has answered its introduction. */
+    /** Returns whether the process is alive and has completed the handshake. */
     public boolean ready() {
         return ready && process.isAlive();
     }
 
-    /** Why it will never be ready, in one line that begins with its name; empty while it may still be. */
+    /** Returns a one-line error that starts with the node's name if it can never become ready, otherwise empty. */
     public Optional<String> hopeless() {
         if (ready) {
             return Optional.empty();
         }
         if (!process.isAlive()) {
             log.awaitEnd();
-            // A program that does not know the workload's own question often ends with an error.
-            return Optional.of(name + " ended when it was asked `" + question + "`" + lastWords()
+            // Programs often crash on a workload-specific request that they do not support.
+            return Optional.of(name + " exited while handling `" + question + "`" + lastWords()
                     + (question.equals("init") ? "" : "; is your program for another workload?"));
         }
         return lines.unfinished(UNFINISHED)
@@ -93,8 +94,8 @@ public final class NodeStreams implements MessageBus.Recipient {
     }
 
     private String withoutNewline(String message) {
-        return name + " wrote a message without a newline at its end: " + Mistakes.quoted(message)
-                + "; end every message with one, and flush the output";
+        return name + " wrote a message without a trailing newline: " + Mistakes.quoted(message)
+                + "; end every message with a newline and flush the output";
     }
 
     private void introduce(Map<String, Map<String, ?>> introduction) {
@@ -109,7 +110,7 @@ public final class NodeStreams implements MessageBus.Recipient {
                 if (process.isAlive()) {
                     hopeless = refusal(type, reply, patience);
                     if (bus.begun()) {
-                        // Silence is no proof: another fault may hold the node, or the machine is busy.
+                        // A timeout is only a warning: a fault may have paused the node, or the machine may be busy.
                         bus.mistakes().add(name, type, reply.isPresent() ? Weight.GRAVE : Weight.HARMLESS, hopeless);
                     }
                 }
@@ -127,12 +128,13 @@ public final class NodeStreams implements MessageBus.Recipient {
         String text =
                 reply.map(given -> Mistakes.quoted(given.body().toString())).orElse("");
         if (!type.equals("init")) {
-            return NodeClient.unknown(name, type) + (text.isEmpty() ? " It did not answer." : " It answered " + text);
+            return NodeClient.unknown(name, type)
+                    + (text.isEmpty() ? " It did not respond." : " It responded with " + text);
         }
         return name
                 + (text.isEmpty()
-                        ? " did not answer init within " + patience.toSeconds() + " s"
-                        : " answered init with " + text)
+                        ? " did not respond to init within " + patience.toSeconds() + " s"
+                        : " responded to init with " + text)
                 + "; it must send init_ok with \"in_reply_to\", and flush its output after every line";
     }
 
@@ -153,19 +155,21 @@ public final class NodeStreams implements MessageBus.Recipient {
         try (Reader output = new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8)) {
             lines.read(output, line -> bus.heard(name, line));
         } catch (IOException killed) {
-            // Its streams end with it.
+            // The stream closes when the process dies.
         }
         bus.leave(name, this);
         mailbox.close();
         ended();
     }
 
-    /** Takes the output apart. One thread reads; any may ask. */
+    /** Splits output into lines. One thread reads; any thread may call {@link #unfinished}. */
     static final class Lines {
         private final StringBuilder line = new StringBuilder();
         private long since;
 
-        /** Hands over every line that has an end and is not blank. A node that is killed may leave half a line, which is nobody's mistake. */
+        /**
+         * Passes on every complete, non-blank line. Ignores a final partial line, which a killed node may leave behind.
+         */
         void read(Reader output, Consumer<String> taker) throws IOException {
             char[] part = new char[8192];
             for (int read = output.read(part); read >= 0; read = output.read(part)) {
@@ -191,7 +195,9 @@ public final class NodeStreams implements MessageBus.Recipient {
             return whole;
         }
 
-        /** A whole message that has waited for its newline for so many nanoseconds. */
+        /**
+         * Returns the buffered text if it is a complete message that has lacked its newline for at least {@code nanos}.
+         */
         synchronized Optional<String> unfinished(long nanos) {
             if (line.length() == 0 || System.nanoTime() - since < nanos) {
                 return Optional.empty();
@@ -223,15 +229,15 @@ public final class NodeStreams implements MessageBus.Recipient {
         }
     }
 
-    /** Why it seems to have gone wrong, by its standard error, as the end of a sentence, or nothing. */
+    /** Returns the likely cause of a failure, taken from the node's output, as a message suffix. May be empty. */
     String lastWords() {
         return lines.unfinished(UNFINISHED)
-                .map(message -> "; it wrote a message without a newline at its end")
+                .map(message -> "; it wrote a message without a trailing newline")
                 .or(() -> CrashReason.in(log.lines()).map(reason -> ": " + Mistakes.quoted(reason)))
                 .orElse("");
     }
 
-    /** Writes a line for each message; flushes when nothing else is due. */
+    /** Writes one line per message to standard input, and flushes when no further message is due. */
     private final class Input implements Mailbox.Handler {
         private final OutputStream stream;
 
@@ -243,7 +249,7 @@ public final class NodeStreams implements MessageBus.Recipient {
         public void take(Envelope message) throws IOException {
             if (!process.isAlive()) {
                 bus.undelivered(message);
-                throw new IOException("the node is dead");
+                throw new IOException("the node has exited");
             }
             if (bus.arrives(message)) {
                 stream.write((message.line() + "\n").getBytes(StandardCharsets.UTF_8));

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Sends requests and waits for the answers, which may come from any node. Safe for several threads. */
+/** Sends requests and matches responses by {@code in_reply_to}. A response may come from any node. Thread-safe. */
 final class Requester implements MessageBus.Recipient, AutoCloseable {
-    /** Integers become {@link Long}, as histories want them. */
+    /** Parses integers as {@link Long}, the type that histories use. */
     static final ObjectMapper JSON = new ObjectMapper().configure(DeserializationFeature.USE_LONG_FOR_INTS, true);
 
     private final String name;
@@ -31,26 +31,26 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
         this.bus = bus;
     }
 
-    /** A fault of the harness has held back a request or its answer. */
+    /** Records that an injected fault dropped a request or its response. */
     void cutOff() {
         cutOff = true;
     }
 
-    /** Whether that has happened since the last question. */
+    /** Returns whether a fault dropped a message since the last request was sent, and clears the flag. */
     boolean takeCutOff() {
         boolean was = cutOff;
         cutOff = false;
         return was;
     }
 
-    /** An answer and the node that sent it. */
+    /** A response and the node that sent it. */
     record Reply(String node, ObjectNode body) {}
 
     String name() {
         return name;
     }
 
-    /** Sends a request whose answer nobody waits for. */
+    /** Sends a request without waiting for the response. */
     void tell(String node, String type, Map<String, ?> fields) {
         bus.send(name, node, body(numbers.incrementAndGet(), type, fields));
     }
@@ -61,7 +61,7 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
         return body.toString();
     }
 
-    /** The answer, or empty when none came in time. */
+    /** Sends a request and returns the response, or empty on timeout or interruption. */
     Optional<Reply> ask(String node, String type, Map<String, ?> fields, Duration patience) {
         cutOff = false;
         long number = numbers.incrementAndGet();
@@ -98,26 +98,27 @@ final class Requester implements MessageBus.Recipient, AutoCloseable {
             ObjectNode body = (ObjectNode) JSON.readTree(message.body());
             if (!body.path("in_reply_to").isIntegralNumber()) {
                 String type = body.path("type").asText();
-                // Programs that tell everybody they know also tell clients, which do not listen.
+                // Programs that gossip to every known address also reach clients; that is only a warning.
                 boolean answer = type.endsWith("_ok") || type.equals("error");
                 bus.mistakes()
                         .add(
                                 message.origin(),
                                 "no in_reply_to",
                                 answer ? Mistakes.Weight.GRAVE : Mistakes.Weight.HARMLESS,
-                                message.origin() + (answer ? " answered" : " sent a message to")
+                                message.origin() + (answer ? " responded to" : " sent a message to")
                                         + " a client without \"in_reply_to\": "
                                         + Mistakes.quoted(message.body())
                                         + "; it must be the \"msg_id\" of the request");
                 return;
             }
-            // Nobody waits for an answer that is late, or that came already.
+            // Ignore late and duplicate responses.
             CompletableFuture<Reply> waiting = open.get(body.path("in_reply_to").longValue());
             if (waiting != null) {
                 waiting.complete(new Reply(message.origin(), body));
             }
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("this body was read before: " + message.body(), impossible);
+            throw new IllegalStateException(
+                    "cannot parse a body that was already validated: " + message.body(), impossible);
         }
     }
 

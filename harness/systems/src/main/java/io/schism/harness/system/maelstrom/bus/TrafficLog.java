@@ -13,14 +13,15 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts messages and writes each to {@code messages.jsonl} when it has arrived or is lost. Times are nanoseconds since the beginning of the history;
- * messages from before have negative ones, and wait in memory until it begins. Safe for several threads.
+ * Counts messages, and writes each one to {@code messages.jsonl} once it is delivered or lost. Timestamps are
+ * nanoseconds since the start of the history. Earlier messages have negative timestamps and are buffered until the
+ * history starts. Thread-safe.
  */
 final class TrafficLog implements AutoCloseable {
-    /** Longer files help nobody, and a disk is soon full. */
+    /** Size limit of the file, so that it cannot fill the disk. */
     private static final long MOST_BYTES = 100_000_000;
 
-    /** Nodes that talk a lot before the cluster is ready must not fill the memory; what comes after these is only counted. */
+    /** Maximum number of messages buffered before the history starts. Further messages are counted but not logged. */
     private static final int MOST_EARLY = 50_000;
 
     private final LongAdder betweenNodes = new LongAdder();
@@ -31,17 +32,17 @@ final class TrafficLog implements AutoCloseable {
     private volatile @Nullable Long zero;
     private long bytes;
 
-    /** Begins to write; without it messages are only counted. */
+    /** Opens the log file. Until then, messages are only counted. */
     synchronized void open(Path path) throws IOException {
         file = Files.newBufferedWriter(path, StandardCharsets.UTF_8);
     }
 
-    /** How many messages were sent between nodes, or between nodes and services. */
+    /** Returns the number of messages sent between nodes, or between nodes and services. */
     long betweenNodes() {
         return betweenNodes.sum();
     }
 
-    /** How many messages did not arrive. */
+    /** Returns the number of messages that were not delivered. */
     long lost() {
         return lost.sum();
     }
@@ -51,13 +52,13 @@ final class TrafficLog implements AutoCloseable {
         sentBy.computeIfAbsent(origin, node -> new LongAdder()).increment();
     }
 
-    /** How many of them this node has sent. */
+    /** Returns the number of messages that a node has sent to nodes and services. */
     long sentBy(String node) {
         LongAdder sent = sentBy.get(node);
         return sent == null ? 0 : sent.sum();
     }
 
-    /** It is this time in the history now. */
+    /** Aligns timestamps with the history, whose clock currently reads {@code nanos}, and writes buffered messages. */
     synchronized void begin(long nanos) {
         zero = System.nanoTime() - nanos;
         early.forEach(this::write);
@@ -68,13 +69,15 @@ final class TrafficLog implements AutoCloseable {
         write(new Entry(message, System.nanoTime(), ""));
     }
 
-    /** {@code why} is a word or two: {@code cut}, {@code down}, {@code nobody}. */
+    /**
+     * Logs a lost message with its reason: {@code cut} (network fault), {@code down} or {@code nobody} (no recipient).
+     */
     void lost(Envelope message, String why) {
         lost.increment();
         write(new Entry(message, 0, why));
     }
 
-    /** What became of a message: when it arrived, or why it did not. */
+    /** A message with its arrival time, or the reason why it was lost. */
     private record Entry(Envelope message, long arrived, String lost) {
         String line(long zero) {
             return "{\"id\":" + message.id() + ",\"sent\":" + (message.sent() - zero)
@@ -90,7 +93,7 @@ final class TrafficLog implements AutoCloseable {
             keep(entry);
             return;
         }
-        String line = entry.line(begun); // not under the lock: all threads of the bus come here
+        String line = entry.line(begun); // format outside the lock, which every bus thread contends for
         synchronized (this) {
             if (file == null) {
                 return;
@@ -102,7 +105,7 @@ final class TrafficLog implements AutoCloseable {
                     close();
                 }
             } catch (IOException full) {
-                // The run is worth more than this file; what it counts is still right.
+                // Stop logging instead of failing the run. The counters remain correct.
                 file = null;
             }
         }
@@ -119,14 +122,14 @@ final class TrafficLog implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (zero == null) {
-            begin(0); // the cluster was never ready, and these messages may tell why
+            begin(0); // the cluster never became ready; the buffered messages may show why
         }
         try {
             if (file != null) {
                 file.close();
             }
         } catch (IOException full) {
-            // As above.
+            // Losing the message log must not fail the run.
         } finally {
             file = null;
         }

@@ -1,7 +1,8 @@
 /**
- * The network of nodes that talk over standard input and output: a {@link io.schism.harness.system.maelstrom.bus.MessageBus} carries every message
- * between nodes, services and clients, impairs links, and records what was sent. {@link io.schism.harness.system.maelstrom.bus.NodeClient} asks a node
- * and checks its answer. What nodes do wrong is collected in {@link io.schism.harness.system.maelstrom.bus.Mistakes}.
+ * The simulated network for nodes that communicate over standard input and output.
+ * {@link io.schism.harness.system.maelstrom.bus.MessageBus} routes and logs all messages between nodes, services and
+ * clients, and injects network faults. {@link io.schism.harness.system.maelstrom.bus.NodeClient} sends requests and
+ * validates the responses. {@link io.schism.harness.system.maelstrom.bus.Mistakes} collects protocol violations.
  */
 @NullMarked
 package io.schism.harness.system.maelstrom.bus;

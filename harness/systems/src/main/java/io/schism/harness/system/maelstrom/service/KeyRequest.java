@@ -8,10 +8,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request about one key of a store.
+ * A read, write or compare-and-set request to a key-value service.
  *
- * @param key the key, any JSON
- * @param body the whole request
+ * @param key the key, which may be any JSON value
+ * @param body the complete request body
  */
 record KeyRequest(JsonNode key, ObjectNode body) {
     private static final Set<String> TYPES = Set.of("read", "write", "cas");
@@ -19,13 +19,17 @@ record KeyRequest(JsonNode key, ObjectNode body) {
     private static final int ANOTHER_VALUE = 22;
 
     /**
-     * What comes of a request.
+     * The result of applying a request.
      *
-     * @param written the new value of the key, or null when it stays as it is
+     * @param answer the response body
+     * @param written the new value of the key, or null if the request does not write
      */
     record Effect(ObjectNode answer, @Nullable JsonNode written) {}
 
-    /** The request, or empty when stores do not know it. What it leaves out is null: many languages leave out what is. */
+    /**
+     * Parses a request, or returns empty for an unsupported type. Missing fields are treated as null, because many JSON
+     * libraries omit null fields.
+     */
     static Optional<KeyRequest> of(ObjectNode body) {
         return TYPES.contains(body.path("type").asText())
                 ? Optional.of(new KeyRequest(given(body, "key"), body))
@@ -37,7 +41,7 @@ record KeyRequest(JsonNode key, ObjectNode body) {
         return value == null ? NullNode.getInstance() : value;
     }
 
-    /** What the request does to a key that has this value, or none. */
+    /** Applies the request to the key's current value, which is null if the key does not exist. */
     Effect on(@Nullable JsonNode value) {
         return switch (body.path("type").asText()) {
             case "write" -> new Effect(Services.of("write_ok"), given(body, "value"));
@@ -54,7 +58,7 @@ record KeyRequest(JsonNode key, ObjectNode body) {
         JsonNode from = given(body, "from");
         return value == null || value.equals(from)
                 ? new Effect(Services.of("cas_ok"), given(body, "to"))
-                : new Effect(Services.error(ANOTHER_VALUE, "expected " + from + ", but had " + value), null);
+                : new Effect(Services.error(ANOTHER_VALUE, "expected " + from + ", but found " + value), null);
     }
 
     private Effect missing() {

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * {@code lww-kv}: two replicas, each request served by either. Of two writes to a key the one with the later Lamport time stays, so an acknowledged
- * write can vanish. Before each request one replica learns what the other knows.
+ * The {@code lww-kv} service: a last-write-wins store with two replicas. A random replica serves each request.
+ * Conflicts are resolved by Lamport timestamp, so acknowledged writes can be lost. Before each request, one replica
+ * merges the other's state.
  */
 final class LastWriteWinsStore implements Services.Service {
     private final List<Replica> replicas = List.of(new Replica(0), new Replica(1));
@@ -24,12 +25,12 @@ final class LastWriteWinsStore implements Services.Service {
     public Optional<ObjectNode> answer(String client, ObjectNode body) {
         int learner = random.nextInt(replicas.size());
         replicas.get(learner).learn(replicas.get(1 - learner));
-        // Unlike the others, it never creates a key for a cas.
+        // Unlike the other stores, lww-kv ignores create_if_not_exists.
         return KeyRequest.of(body.without("create_if_not_exists"))
                 .map(request -> replicas.get(random.nextInt(replicas.size())).answer(request));
     }
 
-    /** A value and the Lamport time of its write; equal times are ordered by the replica. */
+    /** A value and the Lamport timestamp of its write. The replica number breaks ties. */
     private record Written(JsonNode value, long time, int replica) {
         boolean later(Written other) {
             return time != other.time ? time > other.time : replica > other.replica;

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** {@code lin-kv}: one map, changed by one request at a time. */
+/** The {@code lin-kv} service: a single map that processes one request at a time. */
 final class LinearizableStore implements Services.Service {
     private final Map<JsonNode, JsonNode> values = new HashMap<>();
 

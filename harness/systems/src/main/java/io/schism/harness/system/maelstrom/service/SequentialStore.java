@@ -11,14 +11,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code seq-kv}: sequentially consistent. All clients see the same states in the same order, but each may be behind by up to 32 of them. What changes
- * nothing is answered from an old state: a reader can stay behind for ever, and a cas from a value to itself does not help. Writing a new value does.
+ * The {@code seq-kv} service: a sequentially consistent store. All clients observe the same sequence of states, but
+ * each may lag by up to 32 states. Requests that change nothing may be served from a stale state, so a reader can lag
+ * forever. Writing a new value catches the client up; a compare-and-set from a value to itself does not.
  */
 final class SequentialStore implements Services.Service {
     private static final int STATES = 32;
 
     private final Map<JsonNode, NavigableMap<Long, JsonNode>> values = new HashMap<>();
-    /** The state that each client has seen last. */
+    /** Index of the latest state that each client has observed. */
     private final Map<String, Long> seen = new HashMap<>();
 
     private final SplittableRandom random;
@@ -59,7 +60,7 @@ final class SequentialStore implements Services.Service {
         return version == null ? null : version.getValue();
     }
 
-    /** No state that can still be answered from needs versions before the last one that is old enough. */
+    /** Discards versions that are no longer visible in any state that can still be served. */
     private void forget(NavigableMap<Long, JsonNode> versions) {
         Long needed = versions.floorKey(newest - STATES);
         if (needed != null) {

@@ -13,21 +13,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** The services of the protocol: stores and a clock that nodes ask by messages, as they ask each other. Faults do not touch them. */
+/**
+ * Maelstrom's built-in services: three key-value stores and a timestamp oracle. Nodes send them messages as they would
+ * to other nodes. Faults do not affect them.
+ */
 public final class Services {
     private static final ObjectMapper JSON =
             new ObjectMapper().configure(DeserializationFeature.USE_LONG_FOR_INTS, true);
 
     private Services() {}
 
-    /** A service. Used by one thread. */
+    /** A request handler. Called from a single thread. */
     @FunctionalInterface
     interface Service {
-        /** The answer without {@code in_reply_to}, or empty when it does not know this type of request. */
+        /** Returns the response body without {@code in_reply_to}, or empty if the request type is not supported. */
         Optional<ObjectNode> answer(String client, ObjectNode request);
     }
 
-    /** Lets {@code lin-kv}, {@code seq-kv}, {@code lww-kv} and {@code lin-tso} take part. */
+    /** Starts {@code lin-kv}, {@code seq-kv}, {@code lww-kv} and {@code lin-tso} and registers them on the bus. */
     public static void join(MessageBus bus) {
         Map<String, Service> services = Map.of(
                 "lin-kv", new LinearizableStore(),
@@ -48,7 +51,8 @@ public final class Services {
         try {
             request = (ObjectNode) JSON.readTree(message.body());
         } catch (JsonProcessingException impossible) {
-            throw new IllegalStateException("this body was read before: " + message.body(), impossible);
+            throw new IllegalStateException(
+                    "cannot parse a body that was already validated: " + message.body(), impossible);
         }
         Optional<ObjectNode> answer = service.answer(message.src(), request);
         if (answer.isEmpty()) {
@@ -57,14 +61,13 @@ public final class Services {
                             message.origin(),
                             "request to " + name,
                             Weight.HARMLESS,
-                            message.origin() + " sent " + name + " a request that it does not know: "
+                            message.origin() + " sent an unsupported request to " + name + ": "
                                     + Mistakes.quoted(message.body()) + "; "
                                     + (name.equals("lin-tso")
-                                            ? "it takes ts"
-                                            : "it takes read with key, write with key and value, cas with key, from"
-                                                    + " and to"));
+                                            ? "the only supported type is ts"
+                                            : "supported types are read (key), write (key, value) and cas (key, from, to)"));
             if (!request.has("msg_id")) {
-                return; // it expects no answer
+                return; // the sender does not expect a response
             }
         }
         ObjectNode reply = answer.orElseGet(() -> error(10, "not supported"));
@@ -82,7 +85,7 @@ public final class Services {
         return JSON.createObjectNode().put("type", type);
     }
 
-    /** Numbers that only grow: 0, 1, 2, … */
+    /** The {@code lin-tso} service: issues strictly increasing timestamps, starting at 0. */
     private static final class TimestampOracle implements Service {
         private long next;
 

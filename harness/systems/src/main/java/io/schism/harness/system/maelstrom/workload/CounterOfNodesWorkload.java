@@ -20,10 +20,10 @@ import java.util.Objects;
 import java.util.function.LongPredicate;
 
 /**
- * {@code g-counter} and {@code pn-counter}: additions at any node make one sum.
+ * The {@code g-counter} and {@code pn-counter} workloads: increments on any node must converge to one sum.
  *
- * @param name name of the workload
- * @param lowest the smallest number that is added; the largest is 4
+ * @param name the workload name
+ * @param lowest the smallest delta; the largest is 4
  */
 record CounterOfNodesWorkload(String name, int lowest) implements NodeWorkload {
     private static final int LARGEST = 4;
@@ -39,12 +39,12 @@ record CounterOfNodesWorkload(String name, int lowest) implements NodeWorkload {
     @Override
     public Description description() {
         return new Description(
-                lowest < 0 ? "add numbers, also negative ones, and read the sum" : "add numbers and read the sum",
-                "at the end every node has the sum of all acknowledged additions",
-                "At the end every node is read until all agree, for ten seconds at most",
-                "additions that are lost or counted twice",
-                "wrong reads before the end: any value is allowed there",
-                "everything else");
+                lowest < 0 ? "increment, decrement and read a counter" : "increment and read a counter",
+                "every node converges to the sum of all acknowledged additions",
+                "At the end, all nodes are polled until they agree, for up to 10 s",
+                "lost or double-counted additions",
+                "incorrect reads before the final reads, which may return any value",
+                "any other request");
     }
 
     @Override

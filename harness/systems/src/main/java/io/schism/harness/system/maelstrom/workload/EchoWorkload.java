@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** {@code echo}: nodes repeat what they are sent. */
+/** The {@code echo} workload: nodes must return the payload of each request. */
 final class EchoWorkload implements NodeWorkload {
     private static final AnswerForm ANSWER = AnswerForm.of("echo_ok", "echo", AnswerForm.Kind.ANY);
 
@@ -29,12 +29,12 @@ final class EchoWorkload implements NodeWorkload {
     @Override
     public Description description() {
         return new Description(
-                "send a text and expect it back",
-                "every answer repeats the request",
-                "A first exercise for the protocol",
-                "wrong answers",
-                "errors that involve several nodes",
-                "everything else");
+                "send a string and expect it back",
+                "every response echoes its request",
+                "An introductory exercise for the Maelstrom protocol",
+                "incorrect responses",
+                "bugs that involve several nodes",
+                "any other request");
     }
 
     @Override
@@ -43,7 +43,7 @@ final class EchoWorkload implements NodeWorkload {
                 0L, (number, random) -> Task.of("echo", "Please echo " + number).then(number + 1));
     }
 
-    /** Every node answers once more. */
+    /** Sends one last request to every node, to check that it still responds. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return FinalReads.everywhere(List.of(Task.of("echo", "Please echo once more")), options.nodes());

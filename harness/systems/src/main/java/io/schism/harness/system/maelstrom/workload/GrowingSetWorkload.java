@@ -22,13 +22,13 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * {@code broadcast} and {@code g-set}: what one node is told, all have in the end. The two differ in the words of the protocol alone; histories of both
- * have {@code add} and {@code read}.
+ * The {@code broadcast} and {@code g-set} workloads: an element added on one node must eventually reach all nodes. The
+ * two use different message types and field names, but both are recorded as {@code add} and {@code read} operations.
  *
- * @param name name of the workload
- * @param type type of the request that adds an element
- * @param element its field for the element
- * @param elements field of the answer to a read
+ * @param name the workload name
+ * @param type the type of the request that adds an element
+ * @param element the request field that holds the element
+ * @param elements the field of a read response that holds the elements
  */
 record GrowingSetWorkload(String name, String type, String element, String elements) implements NodeWorkload {
     private static final int ONE_AGAIN_IN = 8;
@@ -44,18 +44,17 @@ record GrowingSetWorkload(String name, String type, String element, String eleme
     @Override
     public Description description() {
         return new Description(
-                "send numbers to nodes, and read all numbers of a node",
-                "at the end every node has every acknowledged number once",
-                "At the end every node is read until all agree, for ten seconds at most",
-                "numbers that a node never receives, loses, returns twice or invents; how long it takes until all"
-                        + " nodes have a number",
-                "stale reads: they are only counted",
-                "everything else");
+                "add integers to a replicated set and read the whole set",
+                "every node eventually holds every acknowledged element exactly once",
+                "At the end, all nodes are polled until they agree, for up to 10 s",
+                "lost, undelivered, duplicated or unexpected elements; propagation latency",
+                "stale reads, which are only counted",
+                "any other request");
     }
 
     @Override
     public Generator generator(WorkloadOptions options) {
-        // A set keeps what it is given twice once. In broadcast every message is new.
+        // g-set sometimes re-adds an element to test deduplication. Broadcast messages are always unique.
         boolean again = name.equals("g-set");
         Generator adds = Generators.unfold(
                 0L,
@@ -89,7 +88,7 @@ record GrowingSetWorkload(String name, String type, String element, String eleme
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        // What a node lacks before the end may still be on its way.
+        // Elements may still be propagating before the final reads, so SetFull only runs if there are final reads.
         return List.of(
                 new UnlessStalled(new ConvergentSet()),
                 new WhereRecorded(

@@ -16,7 +16,7 @@ import io.schism.workloads.generate.Task;
 import java.util.List;
 import java.util.Map;
 
-/** {@code unique-ids}: nodes make identifiers. */
+/** The {@code unique-ids} workload: nodes must generate globally unique IDs. */
 final class IdentifierWorkload implements NodeWorkload {
     private static final AnswerForm ANSWER = AnswerForm.of("generate_ok", "id", AnswerForm.Kind.ANY);
 
@@ -28,12 +28,12 @@ final class IdentifierWorkload implements NodeWorkload {
     @Override
     public Description description() {
         return new Description(
-                "ask for identifiers",
-                "no identifier appears twice",
-                "An identifier may be any JSON",
-                "identifiers that two nodes create, or one node creates again after a restart",
-                "their order",
-                "everything else");
+                "request unique IDs",
+                "no ID is generated twice",
+                "An ID may be any JSON value",
+                "duplicate IDs, whether from two nodes or from one node after a restart",
+                "IDs that are out of order",
+                "any other request");
     }
 
     @Override
@@ -41,7 +41,7 @@ final class IdentifierWorkload implements NodeWorkload {
         return Generators.always(Task.of("generate", null));
     }
 
-    /** Every node answers once more. */
+    /** Sends one last request to every node, to check that it still responds. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return FinalReads.everywhere(List.of(Task.of("generate", null)), options.nodes());

@@ -24,11 +24,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.LongStream;
 
-/** {@code kafka}: clients send messages to logs, poll them, and commit how far they came. */
+/** The {@code kafka} workload: clients append messages to logs, poll them and commit their offsets. */
 final class LogWorkload implements NodeWorkload {
     private static final int KEYS = 8;
     private static final int KEYS_OF_CLIENT = 4;
-    /** One of so many operations gives a client other logs. */
+    /** On average, one in this many operations reassigns a client to other logs. */
     private static final int ASSIGNMENTS = 32;
 
     private static final String FROM_START = "all from the start";
@@ -41,13 +41,13 @@ final class LogWorkload implements NodeWorkload {
     @Override
     public Description description() {
         return new Description(
-                "send messages to logs, and poll them",
-                "every acknowledged message has one offset, and readers get all messages in order",
-                "Clients continue at their last offset, and commit what they have read. At the end every node is read"
-                        + " from the start",
-                "messages that are lost, duplicated, skipped, out of order, or inserted before the offset of a reader",
-                "how soon a message can be read",
-                "everything else");
+                "append messages to logs and poll them",
+                "every acknowledged message has exactly one offset, and consumers receive all messages in order",
+                "Consumers resume from their last offset and commit the offsets they have read. At the end, every node"
+                        + " is read from the beginning",
+                "messages that are lost, duplicated, skipped, reordered, or inserted before a consumer's offset",
+                "slow propagation of messages to consumers",
+                "any other request");
     }
 
     @Override
@@ -67,7 +67,7 @@ final class LogWorkload implements NodeWorkload {
         });
     }
 
-    /** Every node is read from the start until it has no more. */
+    /** Polls all logs on every node from the beginning, until a poll returns no messages. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         Generator polls = Generators.until(
@@ -88,7 +88,7 @@ final class LogWorkload implements NodeWorkload {
 
     @Override
     public Outcome exchange(NodeClient node, Operation invocation) {
-        throw new UnsupportedOperationException("a consumer remembers where it is; see client");
+        throw new UnsupportedOperationException("kafka clients are stateful; use client(Session)");
     }
 
     @Override
@@ -96,7 +96,7 @@ final class LogWorkload implements NodeWorkload {
         return List.of(new ReplicatedLog());
     }
 
-    /** A client with its places in the logs. */
+    /** A client that tracks its offset in each assigned log. */
     private static final class Consumer implements Client {
         private static final AnswerForm SENT = AnswerForm.of("send_ok", "offset", Kind.INTEGER);
         private static final AnswerForm POLLED = AnswerForm.of("poll_ok", "msgs", Kind.OBJECT);
@@ -104,7 +104,7 @@ final class LogWorkload implements NodeWorkload {
         private static final AnswerForm LISTED = AnswerForm.of("list_committed_offsets_ok", "offsets", Kind.OBJECT);
 
         private final NodeClient node;
-        /** The next offset of each log that it reads. */
+        /** The next offset to read, by key. */
         private final Map<String, Long> next = new HashMap<>();
 
         Consumer(NodeClient node) {
@@ -146,7 +146,7 @@ final class LogWorkload implements NodeWorkload {
                             return Outcome.info(node.wrong(
                                     "poll",
                                     answer,
-                                    "each key needs a list of [offset, message], not " + log.getValue()));
+                                    "each key must map to a list of [offset, message] pairs, not " + log.getValue()));
                         }
                         read.merge(String.valueOf(log.getKey()), offset, Math::max);
                     }
@@ -159,12 +159,12 @@ final class LogWorkload implements NodeWorkload {
             });
         }
 
-        /** What was read stands, whatever becomes of the commit. */
+        /** Commits offsets on a best-effort basis. A failed commit does not affect the outcome of the poll. */
         private void commit(Map<String, Long> read) {
             try {
                 var unused = node.ask("commit_offsets", Map.of("offsets", read), COMMITTED);
             } catch (io.schism.workloads.client.StoreException silent) {
-                // The next poll commits again.
+                // A later poll will commit again.
             }
         }
 
@@ -180,7 +180,7 @@ final class LogWorkload implements NodeWorkload {
                     .outcome(true, answer -> assigned(wanted, answer));
         }
 
-        /** It goes on at what was committed, which it reads again, and at the start where nothing was. */
+        /** Resumes each log at its committed offset, re-reading that message, or at 0 if no offset was committed. */
         private Outcome assigned(List<String> keys, NodeAnswer answer) {
             Map<?, ?> committed = (Map<?, ?>) Objects.requireNonNull(answer.value("offsets"), "offsets");
             next.clear();

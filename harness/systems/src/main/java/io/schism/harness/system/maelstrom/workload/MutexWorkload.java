@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** {@code lock}: clients take one lock in turn. Maelstrom has no such workload. */
+/** The {@code lock} workload: clients compete for a single lock. This workload is not part of Maelstrom. */
 final class MutexWorkload implements NodeWorkload {
     private static final String ACQUIRE = "acquire";
     private static final String RELEASE = "release";
@@ -35,12 +35,12 @@ final class MutexWorkload implements NodeWorkload {
         return new Description(
                 "acquire and release one lock",
                 "no two clients hold the lock at the same time",
-                "Requests are `acquire` and `release`, with the name of the client in `client`; answers are"
-                        + " `acquire_ok` and `release_ok`, or error 22 while another client has the lock. The lock does"
-                        + " not expire: a client that gives up releases it",
-                "a lock that two clients hold",
-                "whether waiting clients are served in turn",
-                "everything else");
+                "Requests are `acquire` and `release`, with the client's name in `client`. Responses are"
+                        + " `acquire_ok` and `release_ok`, or error 22 while another client holds the lock. The lock"
+                        + " does not expire; a client releases it when it gives up",
+                "mutual exclusion violations",
+                "unfair ordering of waiting clients",
+                "any other request");
     }
 
     @Override
@@ -54,7 +54,7 @@ final class MutexWorkload implements NodeWorkload {
                 Generators.once(Task.of(RELEASE, null)));
     }
 
-    /** Every client has the lock once more. */
+    /** Lets every client acquire and release the lock one last time. */
     @Override
     public Generator finalGenerator(WorkloadOptions options, History main) {
         return Generators.timeLimit(LAST_TURN, Generators.eachThread(turn()));
@@ -77,7 +77,7 @@ final class MutexWorkload implements NodeWorkload {
         return List.of(new MutualExclusion());
     }
 
-    /** A client that may hold the lock without knowing it, since an answer can be lost. */
+    /** A client that always releases on close, because after a lost response it may hold the lock without knowing. */
     private final class Holder implements Client {
         private final NodeClient node;
 

@@ -12,12 +12,12 @@ import io.schism.workloads.client.Session;
 import java.util.List;
 import java.util.function.IntFunction;
 
-/** A workload whose operations are requests of the protocol. */
+/** A workload whose operations are Maelstrom protocol requests. */
 interface NodeWorkload extends SessionWorkload {
-    /** Does the operation by one request. */
+    /** Executes an operation as a single request. */
     Outcome exchange(NodeClient node, Operation invocation);
 
-    /** Whether the operation changes nothing, so that any error means that it did not happen. */
+    /** Returns whether the operation is read-only, in which case any error counts as a definite failure. */
     default boolean reads(Operation invocation) {
         return invocation.f().equals("read");
     }
@@ -60,7 +60,7 @@ interface NodeWorkload extends SessionWorkload {
                 .toList();
     }
 
-    /** The node that a process talked to. */
+    /** Returns a function from a process to the name of the node that it is bound to. */
     static IntFunction<String> names(WorkloadOptions options) {
         List<String> nodes = options.nodeNames();
         return process -> nodes.get(process % options.concurrency() % nodes.size());

@@ -3,12 +3,12 @@ package io.schism.harness.system.maelstrom.workload;
 import io.schism.workloads.SessionWorkload;
 import java.util.List;
 
-/** All workloads of the protocol, by the names it gives them. */
+/** The catalog of Maelstrom workloads, under their Maelstrom names. */
 public final class ProtocolWorkloads {
-    /** The workload in which nodes are told who their neighbours are. */
+    /** Name of the only workload whose handshake includes a {@code topology} message. */
     public static final String BROADCAST = "broadcast";
 
-    /** The workload whose clients wait less than others. */
+    /** Name of the only workload with a shorter default request timeout. */
     public static final String LIN_KV = "lin-kv";
 
     private static final List<SessionWorkload> ALL = List.of(
@@ -26,7 +26,7 @@ public final class ProtocolWorkloads {
 
     private ProtocolWorkloads() {}
 
-    /** All of them, in the order in which learners meet them. */
+    /** Returns all workloads, in the order in which learners usually work through them. */
     public static List<SessionWorkload> all() {
         return ALL;
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** {@code lin-kv}: the workload {@code register} in the words of the protocol. */
+/** The {@code lin-kv} workload: the {@code register} workload over the Maelstrom protocol. */
 final class StoreOfNodesWorkload implements NodeWorkload, DerivedWorkload {
     private static final int MISSING = 20;
 

@@ -1,5 +1,6 @@
 package io.schism.harness.system.maelstrom.workload;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
@@ -20,10 +21,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code txn-list-append} and {@code txn-rw-register}: the workloads {@code append} and {@code wr} in the words of the protocol.
+ * The {@code txn-list-append} and {@code txn-rw-register} workloads: {@code append} and {@code wr} over the Maelstrom
+ * protocol.
  *
- * @param name name of the workload
- * @param original the workload that makes and judges the transactions
+ * @param name the workload name
+ * @param original the workload that generates and checks the transactions
  */
 record TransactionOfNodesWorkload(String name, SessionWorkload original) implements NodeWorkload, DerivedWorkload {
     private static final AnswerForm ANSWER = AnswerForm.of("txn_ok", "txn", Kind.LIST);
@@ -49,10 +51,11 @@ record TransactionOfNodesWorkload(String name, SessionWorkload original) impleme
         });
     }
 
-    /** What is wrong with an answer and what would be right, or null. */
+    /** Describes how the returned micro-operations differ from the requested ones, or returns null if they match. */
     private static @Nullable String fault(List<?> asked, List<?> done) {
         if (asked.size() != done.size()) {
-            return "it must have the " + asked.size() + " operations of the request, not " + done.size();
+            return "expected " + Amounts.count(asked.size(), "operation") + " as in the request, but got "
+                    + done.size();
         }
         for (int i = 0; i < asked.size(); i++) {
             List<?> request = (List<?>) asked.get(i);
@@ -62,16 +65,17 @@ record TransactionOfNodesWorkload(String name, SessionWorkload original) impleme
                     && Objects.equals(answer.get(1), request.get(1))
                     && (request.get(0).equals("r") || Objects.equals(answer.get(2), request.get(2)));
             if (!same) {
-                return "operation " + (i + 1) + " must be " + request
-                        + " as in the request, with the value in a read, not " + done.get(i);
+                return "operation " + (i + 1) + " must match the request's " + request
+                        + " except for the value of a read, but was " + done.get(i);
             }
         }
         return null;
     }
 
     /**
-     * A list that does not exist is read as null, and recorded as empty. A register that does not exist is null, too; where a language has no null,
-     * programs answer 0, which no client writes.
+     * Normalizes a micro-operation for the history. A missing list is read as null and recorded as empty. A missing
+     * register is recorded as null even if it was read as 0, which programs in languages without null return and which
+     * no client writes.
      */
     private Object recorded(NodeClient node, Object step) {
         List<?> parts = (List<?>) step;

@@ -8,8 +8,8 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Stalls;
 
 /**
- * Wraps a checker of eventual convergence. Nodes exchange no messages while the harness is stalled, so a failure to
- * converge is unknown if stalls took more than a quarter of the time that {@link UntilAgreed} gave them.
+ * Wraps a convergence checker to account for harness stalls, during which nodes cannot exchange messages. A failure to
+ * converge becomes unknown if stalls took more than a quarter of the {@link UntilAgreed} timeout.
  */
 record UnlessStalled(Checker convergence) implements Checker {
     @Override
@@ -23,7 +23,8 @@ record UnlessStalled(Checker convergence) implements Checker {
         return result.verdict() == Verdict.INVALID && stalledBeforeFinalReads(history)
                 ? CheckResult.unknown(
                         name(),
-                        "the harness stalled while the nodes converged, so this does not count: " + result.reason())
+                        "the harness stalled while the nodes were converging, so this result is inconclusive: "
+                                + result.reason())
                 : result;
     }
 

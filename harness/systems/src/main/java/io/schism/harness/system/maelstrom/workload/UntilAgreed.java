@@ -12,17 +12,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads from every node, twice a second, until all have the same and it is complete, or for ten seconds; then once more, invoked with the value
- * {@link #FINAL}, and again where that got no answer. So neither a node that is only slow to learn nor a run that was stopped early is taken for a
- * node that never learns.
+ * Generates the final reads of an eventually consistent workload. Polls every node every 500 ms until all return the
+ * same complete value, or for up to 10 s. Then reads every node again with the invocation value {@link #FINAL}, and
+ * retries that round if a node does not respond. This keeps a slow node, or a run that was stopped early, from being
+ * reported as a failure to converge.
  *
- * @param nodes how many nodes there are; thread {@code i} talks to node {@code i}
- * @param complete whether a value has all that it must
- * @param begin nanoseconds at which this round begins
- * @param end nanoseconds at which the last round comes in any case; 0 before the first
- * @param finals how many rounds with final reads there were, this one included; 0 before them
- * @param asked how many nodes were asked in this round
- * @param answers what they answered in it, by thread; lists as sets
+ * @param nodes the number of nodes; thread {@code i} is bound to node {@code i}
+ * @param complete tests whether a value reflects all required updates
+ * @param begin the start time of this round, in nanoseconds
+ * @param end the deadline for convergence, in nanoseconds; 0 before the first read
+ * @param finals the number of rounds of final reads, including this one; 0 while polling
+ * @param asked the number of reads issued in this round
+ * @param answers the values returned in this round, by thread, with lists converted to sets
  */
 record UntilAgreed(
         int nodes,
@@ -68,8 +69,8 @@ record UntilAgreed(
                 && new HashSet<>(answers.values()).size() == 1
                 && complete.test(answers.values().iterator().next());
         boolean last = finals > 0 || agreed || context.time() + PAUSE >= end;
-        // Pending, so that the time at which the next round begins is kept: an operation that lies ahead may be asked
-        // for again.
+        // Return Pending to fix the next round's start time in the state. An operation scheduled in the future may be
+        // discarded and requested again.
         return new Pending(new UntilAgreed(
                 nodes, complete, context.time() + (agreed ? 0 : PAUSE), end, last ? finals + 1 : 0, 0, Map.of()));
     }

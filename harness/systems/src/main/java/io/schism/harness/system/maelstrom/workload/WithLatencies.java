@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Judges a set, and says in a sentence how long nodes lacked an element that another had acknowledged. */
+/** Wraps {@link SetFull} and adds a summary of how long acknowledged elements took to reach every node. */
 record WithLatencies(SetFull set) implements Checker {
     @Override
     public String name() {
@@ -28,7 +28,7 @@ record WithLatencies(SetFull set) implements Checker {
                 "summary",
                 String.format(
                         Locale.ROOT,
-                        "Until every reader had an element: median %.0f ms, 95 %% within %.0f ms, longest %.0f ms.",
+                        "Propagation latency: p50 %.0f ms, p95 %.0f ms, max %.0f ms.",
                         millis(latencies.get("0.5")),
                         millis(latencies.get("0.95")),
                         millis(latencies.get("1.0"))));

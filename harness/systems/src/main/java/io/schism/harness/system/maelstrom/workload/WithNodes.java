@@ -9,10 +9,11 @@ import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 
 /**
- * Says beside every process which node it talked to, since that is where the guilty answer came from.
+ * Wraps a checker and adds the node's name wherever its messages mention a process, so that users can see which node
+ * returned the offending response.
  *
- * @param checker what judges
- * @param names from a process to its node
+ * @param checker the wrapped checker
+ * @param names maps a process to the name of its node
  */
 record WithNodes(Checker checker, IntFunction<String> names) implements Checker {
     private static final Pattern PROCESS = Pattern.compile("\\bprocess (\\d{1,9})\\b");

@@ -1,5 +1,6 @@
 package io.schism.harness.system.maelstrom.workload;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -20,13 +21,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Transactions that write the same registers overwrite each other in one order. Even read-uncommitted promises that. Which write to a register was the
- * last is known where all nodes agree at the end: its transaction comes after all others that wrote the register. Anomaly: {@code G0}, a cycle in that
- * order (A. Adya, "Weak Consistency", 1999, section 4.2). Transactions of unknown outcome are left out, and so are registers that were not read at the
- * end on every node: another may have seen a later write. One pass; ignores the budget.
+ * Detects {@code G0} (write cycles), which even read-uncommitted forbids (A. Adya, "Weak Consistency", 1999, section
+ * 4.2). If all nodes agree on the final value of a register, the transaction that wrote it is ordered after every other
+ * writer of that register. A cycle in this order is a {@code G0} anomaly.
  *
- * @param node the node that a process talked to
- * @param nodes how many nodes clients talked to
+ * <p>Ignores indeterminate transactions. Also ignores registers that lack a final read on some node, because that node
+ * may hold a later write. Runs in a single pass and does not use the budget.
+ *
+ * @param node maps a process to the name of its node
+ * @param nodes the number of nodes that have clients
  */
 record WriteCycles(IntFunction<String> node, int nodes) implements Checker {
     @Override
@@ -37,7 +40,7 @@ record WriteCycles(IntFunction<String> node, int nodes) implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         Map<Object, Integer> last = lastWriters(history);
-        // Who overwrote a transaction, as far as the last writes tell.
+        // Write-write edges: from each last writer to the last writers that overwrote it.
         Map<Integer, Set<Integer>> later = new HashMap<>();
         for (int writer : last.values()) {
             later.put(
@@ -48,16 +51,16 @@ record WriteCycles(IntFunction<String> node, int nodes) implements Checker {
                             .filter(other -> other != writer)
                             .collect(Collectors.toSet()));
         }
-        // What remains when those that nobody overwrote are taken away, again and again, lies on a cycle or leads to
-        // one.
+        // Repeatedly remove transactions without outgoing edges. Each remaining one is on a cycle or leads to one.
         while (later.values().removeIf(Set::isEmpty)) {
             later.values().forEach(others -> others.retainAll(later.keySet()));
         }
         if (later.isEmpty()) {
-            return CheckResult.valid(name(), "the last writes to " + last.size() + " registers have one order");
+            return CheckResult.valid(
+                    name(), "no write cycles among the final writes to " + Amounts.count(last.size(), "register"));
         }
         List<Integer> cycle = cycle(later);
-        String words = "G0: " + cycle.size() + " transactions overwrote each other in a circle: "
+        String words = "G0 (write cycle): " + cycle.size() + " transactions overwrote each other: "
                 + cycle.stream()
                         .map(position -> "process " + history.get(position).process() + " wrote "
                                 + writes(history.get(position))
@@ -84,7 +87,9 @@ record WriteCycles(IntFunction<String> node, int nodes) implements Checker {
         return walked.subList(walked.indexOf(at), walked.size());
     }
 
-    /** By register, the position at which the transaction completed whose value all nodes had at the end. */
+    /**
+     * Returns, by register, the history index of the transaction that wrote the final value on which all nodes agree.
+     */
     private Map<Object, Integer> lastWriters(History history) {
         int quiet = 0;
         Map<List<Object>, Integer> writers = new HashMap<>();

@@ -16,24 +16,28 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
-/** Sends a request to the leader, once. Safe for several threads. */
+/** Forwards requests to the leader, without retries. Thread-safe. */
 final class LeaderClient implements AutoCloseable {
     private final Function<String, String> addresses;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    /** @param addresses {@code host:port} of a member by name; members come and go */
+    /**
+     * Creates the client.
+     *
+     * @param addresses looks up a member's {@code host:port} by name, since membership can change
+     */
     LeaderClient(Function<String, String> addresses) {
         this.addresses = addresses;
     }
 
-    /** The leader's reply. After any failure on the way the request may still take effect. */
+    /** Returns the leader's reply. After a transport failure the request may still take effect. */
     CompletableFuture<Reply> send(String leader, byte[] request) {
         CompletableFuture<Reply> future = new CompletableFuture<>();
         ManagedChannel channel = channels.computeIfAbsent(leader, this::dial);
         if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
             channel.resetConnectBackoff();
         }
-        // gRPC passes the client's deadline on; this one is for calls without any.
+        // gRPC propagates the client's deadline. This one is a fallback for calls without a deadline.
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS);
         ClientCalls.asyncUnaryCall(channel.newCall(NodeService.CALL, options), request, new StreamObserver<>() {
             @Override
@@ -50,8 +54,8 @@ final class LeaderClient implements AutoCloseable {
 
             @Override
             public void onCompleted() {
-                // no effect after onNext; without it the leader has failed
-                future.complete(new Reply.Refused(Kind.UNAVAILABLE, "forwarding to " + leader + ": no answer"));
+                // No-op after onNext. Completion without a reply means that the leader failed.
+                future.complete(new Reply.Refused(Kind.UNAVAILABLE, "forwarding to " + leader + ": no response"));
             }
         });
         return future;

@@ -40,12 +40,12 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
-/** The Ratis server of this node. Every request goes in once, under a call id of its own. Safe for several threads. */
+/** Wraps this node's Ratis server. Each request is submitted once, with a unique call ID. Thread-safe. */
 final class LocalServer {
     private static final long SNAPSHOT_TIMEOUT_MS = 6_000;
-    /** A leader that hands over refuses all requests until another leads, or this time is up. */
+    /** Timeout for a leadership transfer, during which the leader rejects all requests. */
     private static final long HAND_OVER_TIMEOUT_MS = 2_000;
-    /** An entry that changes nothing. A deposed leader cannot commit it. */
+    /** A no-op entry that confirms leadership, because a stale leader cannot commit it. */
     private static final Message BARRIER =
             ReplicatedStore.message(Wire.encode(new Request.Ask(new StoreRequest.Get("barrier"), false)));
 
@@ -55,7 +55,6 @@ final class LocalServer {
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();
 
-    /** The server of this node. */
     LocalServer(RaftServer server, ReplicatedStore machine, Read read) {
         this.server = server;
         this.machine = machine;
@@ -112,7 +111,7 @@ final class LocalServer {
         });
     }
 
-    /** Replies with the index of the snapshot. */
+    /** Takes a snapshot and replies with its log index. */
     CompletableFuture<Reply> takeSnapshot() throws IOException {
         long callId = calls.incrementAndGet();
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
@@ -132,12 +131,12 @@ final class LocalServer {
         return answered(server.transferLeadershipAsync(request), callId, reply -> new Reply.Done(0));
     }
 
-    /** The address of a member, from the newest configuration. */
+    /** Returns a member's address from the latest Raft configuration. */
     String address(String member) {
         try {
             RaftPeer peer = configuration().getPeer(RaftPeerId.valueOf(member));
             if (peer == null) {
-                throw new IllegalArgumentException(member + " is no member that " + server.getId() + " knows");
+                throw new IllegalArgumentException(member + " is not in the Raft configuration of " + server.getId());
             }
             return peer.getAddress();
         } catch (IOException e) {
@@ -152,7 +151,7 @@ final class LocalServer {
                 .toList());
     }
 
-    /** Changes the members. Compares with the configuration as it is now, so one of two simultaneous changes is refused. */
+    /** Changes the membership by compare-and-set, so that one of two concurrent changes fails. */
     CompletableFuture<Reply> change(Request.ChangeMembers change) throws IOException {
         List<RaftPeer> now = List.copyOf(configuration().getCurrentPeers());
         List<RaftPeer> wanted = new ArrayList<>(now);
@@ -194,7 +193,10 @@ final class LocalServer {
         });
     }
 
-    /** What was not proposed cannot take effect. What was may still be committed, whoever leads then. */
+    /**
+     * Classifies a failure. A request that was never proposed cannot take effect; a proposed one may still be committed
+     * by any later leader.
+     */
     private static Kind kind(@Nullable Throwable cause, boolean proposed) {
         if (cause instanceof NotLeaderException
                 || cause instanceof LeaderNotReadyException
@@ -210,22 +212,24 @@ final class LocalServer {
         return proposed ? Kind.UNAVAILABLE : Kind.OTHER;
     }
 
-    /** The changes that this node has applied. */
+    /** Returns the changes that this node has applied since log index {@code from}, inclusive. */
     Reply changes(long from) {
         return machine.store()
                 .changes(from)
                 .<Reply>map(Wire::answered)
-                .orElseGet(() -> new Reply.Refused(Kind.COMPACTED, "some changes from " + from + " on are forgotten"));
+                .orElseGet(() -> new Reply.Refused(Kind.COMPACTED, "revision " + from + " has been compacted"));
     }
 
-    /** All keys of this node. */
+    /** Returns this node's serialized state. */
     Reply state() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         machine.store().save(new DataOutputStream(bytes));
         return new Reply.Saved(bytes.toByteArray());
     }
 
-    /** The node's state, with the digest at this index, or at the last applied one for 0. */
+    /**
+     * Returns the node's status, with the state digest at {@code wanted}, or at the last applied index if that is 0.
+     */
     NodeReport report(long wanted) throws IOException {
         RaftServer.Division division = server.getDivision(RatisConfiguration.GROUP);
         DivisionInfo info = division.getInfo();
@@ -239,7 +243,7 @@ final class LocalServer {
                 : info.isLeader()
                         ? RaftPeerRole.FOLLOWER.name()
                         : info.getCurrentRole().name();
-        // Applied first: read the other way round, an entry that comes in between would look applied and not committed.
+        // Read the applied index before the commit index, or a concurrent entry could appear applied but not committed.
         long applied = info.getLastAppliedIndex();
         long index = wanted > 0 ? wanted : applied;
         Optional<Long> digest =
@@ -263,15 +267,16 @@ final class LocalServer {
     }
 
     /**
-     * The term in which this node leads, or -1. Role and current term cannot be read together: a deposed leader raises its term before it
-     * gives up its role, and would look like a second leader of the new term. The leader's own information has the term it was elected in.
+     * Returns the term in which this node is leader, or -1. Role and current term cannot be read atomically: a leader
+     * that steps down increments its term first, and would appear as a second leader of the new term. The leader info
+     * holds the term in which it was elected.
      */
     private static long termLed(DivisionInfo info) {
         try {
             RoleInfoProto role = info.getRoleInfoProto();
             return role.hasLeaderInfo() ? role.getLeaderInfo().getTerm() : -1;
         } catch (IllegalStateException deposed) {
-            return -1; // its term was raised while it still has the role
+            return -1; // stepping down: the term has advanced, but the role has not changed yet
         }
     }
 

@@ -10,25 +10,25 @@ import java.util.Objects;
 import java.util.OptionalInt;
 
 /**
- * How one node is started; written as {@code name=value} arguments on its command line.
+ * The startup options of a node, passed on its command line as {@code name=value} arguments.
  *
- * @param name this node
- * @param listenHost address to bind both ports to
- * @param peerPort port for the other nodes
- * @param clientPort port for clients
- * @param peers announced {@code host:port} of every node, itself included, by name
- * @param data directory for log and snapshots
- * @param proxyPort port on loopback of the HTTP proxy through which peers are dialled, or empty for directly
- * @param heartbeat time between two heartbeats of an idle leader
- * @param electionTimeout the longest a follower waits for its leader
- * @param snapshotThreshold entries applied between two snapshots
- * @param read how reads are answered
- * @param preVote whether a candidate asks before it raises the term
- * @param stepDownWait how long a leader that lost its followers does not stand for election
- * @param unsafeFlush whether entries are acknowledged before they are on disk
- * @param joining whether an empty node waits until a running cluster lets it in, instead of founding one with its peers
- * @param commonBeginning whether an empty node begins with a snapshot that all nodes have in common; see {@link ReplicatedStore}
- * @param composedAppend whether a follower chains its appends, as Ratis does by default; see {@link RatisConfiguration}
+ * @param name the node's name
+ * @param listenHost the bind address for both ports
+ * @param peerPort the port for peer traffic
+ * @param clientPort the port for client traffic
+ * @param peers the advertised {@code host:port} of every node, including this one, by name
+ * @param data the directory for the Raft log and snapshots
+ * @param proxyPort the loopback port of the HTTP proxy for peer connections, or empty to connect directly
+ * @param heartbeat the heartbeat interval of an idle leader
+ * @param electionTimeout the maximum time a follower waits for the leader before it starts an election
+ * @param snapshotThreshold the number of entries applied between snapshots
+ * @param read the read mode
+ * @param preVote whether a candidate runs a pre-vote before it increments its term
+ * @param stepDownWait how long a leader that lost its quorum waits before it becomes a candidate again
+ * @param unsafeFlush whether entries are acknowledged before they are synced to disk
+ * @param joining whether an empty node waits to be added to an existing cluster instead of bootstrapping a new one
+ * @param commonBeginning whether all empty nodes start from the same initial snapshot; see {@link ReplicatedStore}
+ * @param composedAppend whether a follower chains its appends, the Ratis default; see {@link RatisConfiguration}
  */
 public record NodeOptions(
         String name,
@@ -48,28 +48,33 @@ public record NodeOptions(
         boolean joining,
         boolean commonBeginning,
         boolean composedAppend) {
-    /** A file in the data directory: an empty node begins with the keys in it, as {@code KeyValueStore.save} writes them. */
+    /**
+     * Name of the backup file in the data directory from which an empty node restores its state, if it exists. The
+     * format is that of {@code KeyValueStore.save}.
+     */
     public static final String RESTORED = "restored.db";
 
     public NodeOptions {
         peers = Map.copyOf(peers);
     }
 
-    /** How reads are answered. */
+    /** Read modes. */
     public enum Read {
-        /** By any node, once the leader has told it how far it must have come and has made sure that it still leads. */
+        /**
+         * ReadIndex: any node serves the read after the leader confirms its leadership and returns its commit index.
+         */
         LINEARIZABLE,
-        /** The same, but the leader trusts its lease instead of asking a majority. */
+        /** Like {@link #LINEARIZABLE}, but the leader relies on its lease instead of contacting a quorum. */
         LEASE,
-        /** By the leader from its own state, as Ratis does when nothing is set. */
+        /** The leader reads its local state without confirming its leadership. This is the Ratis default. */
         DEFAULT,
-        /** After an entry of its own was committed. */
+        /** The leader commits a no-op entry before each read. */
         LOGGED,
-        /** By any node from its own state, however old that is: what Ratis calls a stale read. */
+        /** Any node reads its local state, which may be arbitrarily stale. Ratis calls this a stale read. */
         STALE
     }
 
-    /** As arguments for {@link RaftNode#main}. */
+    /** Formats these options as arguments for {@link RaftNode#main}. */
     public List<String> arguments() {
         List<String> arguments = new ArrayList<>();
         arguments.add("name=" + name);
@@ -94,14 +99,14 @@ public record NodeOptions(
         return arguments;
     }
 
-    /** The reverse of {@link #arguments()}. */
+    /** Parses the output of {@link #arguments()}. */
     static NodeOptions parse(List<String> arguments) {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> peers = new LinkedHashMap<>();
         for (String argument : arguments) {
             int equals = argument.indexOf('=');
             if (equals < 0) {
-                throw new IllegalArgumentException("\"" + argument + "\" is not name=value");
+                throw new IllegalArgumentException("\"" + argument + "\" is not in the form name=value");
             }
             String name = argument.substring(0, equals);
             String value = argument.substring(equals + 1);

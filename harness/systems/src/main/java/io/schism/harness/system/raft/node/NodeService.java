@@ -17,8 +17,8 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /**
- * What clients and other nodes call: one unary gRPC method that takes a {@link Request} and gives a {@link Reply}, as {@link Wire} writes
- * them.
+ * The gRPC service that clients and other nodes call. Its only method is unary, and takes a {@link Request} and returns
+ * a {@link Reply}, both encoded by {@link Wire}.
  */
 final class NodeService implements BindableService {
     static final String NAME = "schism.raft.Node";

@@ -14,8 +14,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 
 /**
- * Resolves the names of peers to their {@link Tunnel}s. Ratis makes its channels itself, from the names in its log, but gRPC asks us what a
- * name means.
+ * A gRPC name resolver that maps peer addresses to {@link Tunnel}s. Ratis creates its own channels from the addresses
+ * in its log, so name resolution is the only place to redirect them.
  */
 final class PeerNames extends NameResolverProvider {
     private final Map<String, SocketAddress> tunnels = new ConcurrentHashMap<>();
@@ -25,7 +25,7 @@ final class PeerNames extends NameResolverProvider {
         this.proxyPort = proxyPort;
     }
 
-    /** Opens a tunnel for each {@code host:port} when it is first asked for, because members may be added. */
+    /** Returns a resolver that opens each tunnel on first use, because members may be added later. */
     static PeerNames tunnelled(int proxyPort) {
         return new PeerNames(proxyPort);
     }
@@ -35,7 +35,8 @@ final class PeerNames extends NameResolverProvider {
             SocketAddress tunnel = tunnels.computeIfAbsent(name, this::open);
             return StatusOr.fromValue(List.of(new EquivalentAddressGroup(tunnel)));
         } catch (UncheckedIOException e) {
-            return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("no tunnel to " + name + ": " + e));
+            return StatusOr.fromStatus(
+                    Status.UNAVAILABLE.withDescription("cannot open a tunnel to " + name + ": " + e));
         }
     }
 
@@ -52,7 +53,7 @@ final class PeerNames extends NameResolverProvider {
         return true;
     }
 
-    /** Higher than that of gRPC's own resolver for this scheme, which is 5. */
+    /** Takes precedence over gRPC's DNS resolver, whose priority is 5. */
     @Override
     protected int priority() {
         return 9;
@@ -69,7 +70,7 @@ final class PeerNames extends NameResolverProvider {
         return new Known(path.startsWith("/") ? path.substring(1) : path);
     }
 
-    /** Always the same answer for one name. */
+    /** Resolves one name to a fixed address. */
     private final class Known extends NameResolver {
         private final String name;
 
@@ -91,7 +92,7 @@ final class PeerNames extends NameResolverProvider {
 
         @Override
         public void shutdown() {
-            // nothing is held
+            // Nothing to release.
         }
     }
 }

@@ -15,11 +15,14 @@ import org.apache.ratis.thirdparty.io.grpc.NameResolverRegistry;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
-/** The program of one node. Runs until it is killed; everything it has acknowledged is on its disk. */
+/**
+ * The main class of a node. Runs until it is killed; no clean shutdown is needed, since acknowledged writes are on
+ * disk.
+ */
 public final class RaftNode {
     private RaftNode() {}
 
-    /** Starts the node; the arguments are those of {@link NodeOptions#arguments()}. */
+    /** Starts the node with the arguments from {@link NodeOptions#arguments()}. */
     public static void main(String[] arguments) throws IOException, InterruptedException {
         NodeOptions options = NodeOptions.parse(List.of(arguments));
         if (options.proxyPort().isPresent()) {
@@ -28,7 +31,7 @@ public final class RaftNode {
         }
         ReplicatedStore machine =
                 new ReplicatedStore(options.commonBeginning(), options.data().resolve(NodeOptions.RESTORED));
-        // The server opens its port while it is being built; the first callers wait for the router.
+        // The server opens its port during construction, so early requests must wait for the router.
         CompletableFuture<RequestRouter> opening = new CompletableFuture<>();
         NodeService service = new NodeService(request -> opening.thenCompose(router -> router.handle(request)));
         ExecutorService workers = Executors.newFixedThreadPool(8);

@@ -14,13 +14,13 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Translates {@link NodeOptions} into what Ratis calls them. */
+/** Translates {@link NodeOptions} into Ratis configuration. */
 final class RatisConfiguration {
     static final RaftGroupId GROUP = RaftGroupId.valueOf(UUID.fromString("5c415300-0000-4000-8000-000000000001"));
 
     private RatisConfiguration() {}
 
-    /** The founding members. None for a node that joins: it stays passive until a leader tells it the members. */
+    /** Returns the initial Raft group. It is empty for a joining node, which stays passive until a leader adds it. */
     static RaftGroup group(NodeOptions options) {
         if (options.joining()) {
             return RaftGroup.valueOf(GROUP, List.of());
@@ -44,14 +44,14 @@ final class RatisConfiguration {
         log(properties, options);
         reads(properties, options);
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, options.preVote());
-        // Each request is sent once, under a call id of its own, so no retries have to be recognised.
+        // Each request is sent once with a unique call ID, so the retry cache is not needed.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
         return properties;
     }
 
     /**
-     * Ratis has no heartbeat interval. An idle leader sends one after half of the minimum time-out; a follower waits between minimum and
-     * maximum.
+     * Configures timeouts. Ratis has no heartbeat setting: an idle leader sends a heartbeat after half the minimum
+     * timeout, and a follower's election timeout is random between the minimum and the maximum.
      */
     private static void timing(RaftProperties properties, NodeOptions options) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(
@@ -60,27 +60,28 @@ final class RatisConfiguration {
                 properties, millis(options.electionTimeout().toMillis()));
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, millis(options.stepDownWait().toMillis()));
-        // Otherwise Ratis shuts itself down for good after a pause of more than a minute.
+        // By default, Ratis shuts down permanently after a pause of more than a minute.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, TimeDuration.valueOf(1, TimeUnit.DAYS));
-        // Otherwise a leader that met thirty errors tries a follower only every five seconds, even when it is back.
+        // By default, after 30 errors the leader retries a follower only every 5 s, which delays its recovery.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "10ms,10, 100ms,1000000");
-        // After this time, what waits behind a silent link is sent again.
+        // Requests that are stuck on a partitioned link are resent after this timeout.
         RaftServerConfigKeys.Rpc.setRequestTimeout(
                 properties, millis(Math.max(1000, 2 * options.electionTimeout().toMillis())));
         RaftServerConfigKeys.Read.setTimeout(properties, millis(5000));
     }
 
     /**
-     * With unsafe flushes no entries about the log itself come between those of clients, so that the power can fail at any time and finds an
-     * acknowledged entry that was not synced.
+     * Configures the Raft log. With unsafe flushes, metadata entries are disabled, so that only client entries are
+     * written and a power failure at any time hits an acknowledged but unsynced entry.
      *
-     * <p>Segments are small, because Ratis purges whole ones only: with big ones no follower would ever fall behind the log.
+     * <p>Segments are small because Ratis only purges whole segments. With large segments, no follower would ever need
+     * a snapshot.
      *
-     * <p>Appends are not composed unless asked for. Composed, Ratis 3.3.0 knows the entries that a follower is still writing by their index
-     * alone ({@code ServerImplUtils.NavigableIndices.alreadyExists}). When a new leader sends its own entry for such an index, the follower
-     * takes it for a repetition: it acknowledges the entry and never writes it. The follower stays behind until the next write, and if the
-     * leader is lost before that, so is the entry.
+     * <p>Composed appends are off by default. With them, Ratis 3.3.0 identifies the entries that a follower is still
+     * writing by index alone ({@code ServerImplUtils.NavigableIndices.alreadyExists}). If a new leader sends a
+     * different entry for such an index, the follower treats it as a duplicate and acknowledges it without writing it.
+     * The follower lags until the next write; if the leader fails before then, the entry is lost.
      */
     private static void log(RaftProperties properties, NodeOptions options) {
         long segment = Math.min(4 << 20, Math.max(8 << 10, options.snapshotThreshold() * 128));

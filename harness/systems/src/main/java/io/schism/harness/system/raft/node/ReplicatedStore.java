@@ -41,10 +41,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies the log to the store; takes snapshots and restores them, also those from the leader. */
+/**
+ * The Ratis state machine. Applies log entries to the store, takes snapshots, and loads both local snapshots and those
+ * installed by the leader.
+ */
 final class ReplicatedStore extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedStore.class);
-    /** Exit status when the disk failed. */
+    /** Exit code after a disk failure ({@code EX_IOERR}). */
     private static final int DISK_FAILED = 74;
 
     private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
@@ -54,13 +57,15 @@ final class ReplicatedStore extends BaseStateMachine {
     private final Set<Long> proposed = ConcurrentHashMap.newKeySet();
 
     /**
-     * A store.
+     * Creates the state machine.
      *
-     * @param commonBeginning whether an empty node begins with an empty snapshot for index 0. It keeps a bug of Ratis 3.3.0 away: a
-     *     heartbeat without a previous entry passes for a proof that entry 0 agrees (effectiveCommitIndex counts from 0 instead of -1). A
-     *     deposed first leader then commits an entry 0 of its own, contradicts every later leader, and is useless from then on. When all
-     *     nodes begin with the same entry 0, they cannot disagree on it.
-     * @param restored if there is such a file, an empty node begins with the keys in it; all nodes must have the same
+     * @param commonBeginning whether an empty node starts from an empty snapshot at index 0. This works around a bug in
+     *     Ratis 3.3.0, which treats a heartbeat without a previous entry as proof that entry 0 matches
+     *     (effectiveCommitIndex starts at 0 instead of -1). A first leader that loses its leadership then commits its
+     *     own entry 0, conflicts with every later leader, and never recovers. Nodes that start with the same entry 0
+     *     cannot disagree on it.
+     * @param restored the backup file from which an empty node restores its state, if it exists; must be identical on
+     *     all nodes
      */
     ReplicatedStore(boolean commonBeginning, Path restored) {
         this.commonBeginning = commonBeginning;
@@ -72,9 +77,9 @@ final class ReplicatedStore extends BaseStateMachine {
     }
 
     /**
-     * Whether this node's request with this call id went, or was about to go, into its log; forgets it. Ratis answers with the same {@code
-     * NotLeaderException} when a request was refused at once and when it waits in the log of a deposed leader, where the next one can still
-     * commit it. Only this tells the two apart.
+     * Returns whether this node appended, or was about to append, the request with this call ID to its log, and clears
+     * the record. Ratis throws the same {@code NotLeaderException} for a request that was rejected outright and for one
+     * that is in a former leader's log, where the next leader may still commit it. This method distinguishes the two.
      */
     boolean wasProposed(long callId) {
         return proposed.remove(callId);
@@ -92,7 +97,10 @@ final class ReplicatedStore extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> load(storage.loadLatestSnapshot()), IOException.class);
     }
 
-    /** An entry of term 0 counts as none when Ratis asks who may vote, so that of restored keys is of term 1. */
+    /**
+     * Writes the initial snapshot of an empty node. A restored snapshot gets term 1, because Ratis treats a last entry
+     * of term 0 as an empty log during elections.
+     */
     private void begin() throws IOException {
         if (Files.exists(restored)) {
             load(restored);
@@ -107,7 +115,7 @@ final class ReplicatedStore extends BaseStateMachine {
         return storage;
     }
 
-    /** Called before a snapshot from the leader replaces the state. Ratis insists that the machine is paused afterwards. */
+    /** Called before a snapshot from the leader is installed. Ratis requires the state {@code PAUSED} afterwards. */
     @Override
     public void pause() {
         getLifeCycle().transition(LifeCycle.State.PAUSING);
@@ -120,12 +128,12 @@ final class ReplicatedStore extends BaseStateMachine {
     }
 
     /**
-     * The disk failed under the log. Ratis would close the group and leave a process that answers nobody. So the process ends; it can be
-     * started again once the disk works.
+     * Exits the process when a log write fails. Ratis would otherwise close the group and leave an unresponsive
+     * process. The node can be restarted once the disk has recovered.
      */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto failed) {
-        LOG.error("the log cannot be written, so this node ends", cause);
+        LOG.error("cannot write the Raft log; exiting", cause);
         Runtime.getRuntime().halt(DISK_FAILED);
     }
 
@@ -162,7 +170,7 @@ final class ReplicatedStore extends BaseStateMachine {
         }
     }
 
-    /** Called by the thread that applies entries, so state and index belong together. */
+    /** Takes a snapshot. Runs on the apply thread, so the state is consistent with the last applied index. */
     @Override
     public long takeSnapshot() throws IOException {
         TermIndex last = getLastAppliedTermIndex();

@@ -19,8 +19,8 @@ import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes requests: to the Ratis server of this node, or, when only the leader can serve them, to the leader, once. Safe for several
- * threads.
+ * Routes each request to this node's Ratis server, or forwards it to the leader if only the leader can serve it. A
+ * request is forwarded at most one hop. Thread-safe.
  */
 final class RequestRouter {
     private static final long BETWEEN_TRIES_MS = 20;
@@ -32,9 +32,9 @@ final class RequestRouter {
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
 
     /**
-     * Routes to this server.
+     * Creates a router for this node's server.
      *
-     * @param patience how long a request waits while there is no leader
+     * @param patience how long a request waits for a leader to be elected
      */
     RequestRouter(LocalServer server, LeaderClient leaders, Read read, Duration patience) {
         this.server = server;
@@ -75,7 +75,7 @@ final class RequestRouter {
         }
     }
 
-    /** A read or a write, for the server of this node or for another node. */
+    /** A read or write, in the forms needed to execute it locally and to forward it. */
     private record Call(boolean reads, boolean forwarded, Message content, Request onward) {
         Call(Request.Ask ask) {
             this(
@@ -87,8 +87,8 @@ final class RequestRouter {
     }
 
     /**
-     * Lets a request wait while there is no leader. Only what Ratis refused before proposing it is tried again, so nothing runs twice.
-     * Stops when the client has given up.
+     * Retries a request while there is no leader, until the deadline passes or the client cancels. Only requests that
+     * were rejected before being proposed are retried, so no write is applied twice.
      */
     private CompletableFuture<Reply> patient(Call call, Context caller, long until) throws IOException {
         return run(call).thenCompose(reply -> {
@@ -124,13 +124,13 @@ final class RequestRouter {
             return here(call);
         }
         if (leader == null || leader.equals(server.id())) {
-            return refused(Kind.NOT_LEADER, server.id() + " knows of no leader");
+            return refused(Kind.NOT_LEADER, server.id() + " has no leader");
         }
         if (call.reads && (read == Read.LINEARIZABLE || read == Read.LEASE)) {
             return here(call);
         }
         if (call.forwarded) {
-            return refused(Kind.NOT_LEADER, server.id() + " does not lead, " + leader + " does");
+            return refused(Kind.NOT_LEADER, server.id() + " is not the leader; the leader is " + leader);
         }
         CompletableFuture<Reply> reply = leaders.send(leader.toString(), Wire.encode(call.onward));
         giveUpWithLeader(leader, call.reads, reply);
@@ -138,8 +138,9 @@ final class RequestRouter {
     }
 
     /**
-     * Stops waiting for a leader once this node follows another one. Otherwise an old leader behind a partition would hold every client of
-     * this node until its deadline. A read is tried with the next leader; a write may have been proposed.
+     * Fails a forwarded request once this node follows a different leader. Otherwise a partitioned stale leader would
+     * block all of this node's clients until their deadlines. A read is retried on the new leader; a write is
+     * indeterminate, because it may have been proposed.
      */
     private void giveUpWithLeader(RaftPeerId leader, boolean reads, CompletableFuture<Reply> reply) {
         var unused = timer.schedule(
@@ -153,7 +154,8 @@ final class RequestRouter {
                         return;
                     }
                     Kind kind = reads ? Kind.NOT_LEADER : Kind.LEADER_CHANGED;
-                    reply.complete(new Reply.Refused(kind, "forwarding to " + leader + ": " + now + " leads now"));
+                    reply.complete(
+                            new Reply.Refused(kind, "forwarding to " + leader + ": the leader changed to " + now));
                 },
                 BETWEEN_TRIES_MS,
                 TimeUnit.MILLISECONDS);
@@ -163,7 +165,7 @@ final class RequestRouter {
         try {
             return server.info().getLeaderId();
         } catch (IOException e) {
-            return null; // the server is closing; the call ends with its deadline
+            return null; // the server is shutting down; the call will time out
         }
     }
 

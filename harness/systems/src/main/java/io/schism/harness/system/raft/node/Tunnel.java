@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A port on loopback that leads to one peer through this node's HTTP proxy (CONNECT). Ratis switches gRPC's proxy support off, so the proxy
- * is spoken to here. When one side ends, so does the other. Two threads a connection.
+ * A loopback port that forwards to one peer through this node's HTTP CONNECT proxy. It is needed because Ratis disables
+ * gRPC's own proxy support. Closing either side closes the other. Uses two threads per connection.
  */
 final class Tunnel {
     private static final Logger LOG = LoggerFactory.getLogger(Tunnel.class);
@@ -30,7 +30,9 @@ final class Tunnel {
         this.proxyPort = proxyPort;
     }
 
-    /** Opens the port. {@code target} is {@code host:port} as the proxy knows it. Lives as long as the process. */
+    /**
+     * Opens a tunnel to {@code target}, a {@code host:port} that the proxy resolves. It stays open until the JVM exits.
+     */
     static Tunnel open(String target, int proxyPort) throws IOException {
         Tunnel tunnel = new Tunnel(new ServerSocket(0, 64, InetAddress.getLoopbackAddress()), target, proxyPort);
         start("tunnel " + target, tunnel::accept);
@@ -62,23 +64,23 @@ final class Tunnel {
             far.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
             String answer = readHead(far.getInputStream());
             if (!answer.matches("(?s)HTTP/1\\.[01] 200 .*")) {
-                LOG.debug("the proxy refuses to connect to {}: {}", target, answer);
+                LOG.debug("the proxy refused to connect to {}: {}", target, answer);
                 return;
             }
             start("tunnel from " + target, () -> pump(far, near));
             pump(near, far);
         } catch (IOException e) {
-            LOG.debug("connection to {} has ended: {}", target, e.toString());
+            LOG.debug("connection to {} closed: {}", target, e.toString());
         }
     }
 
-    /** Byte by byte, because what follows the empty line belongs to the peer. */
+    /** Reads the HTTP response header one byte at a time, because the bytes after it belong to the tunnelled stream. */
     private static String readHead(InputStream in) throws IOException {
         StringBuilder head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             int next = in.read();
             if (next < 0 || head.length() > LONGEST_HEAD) {
-                throw new IOException("the proxy answered \"" + head + "\" and no more");
+                throw new IOException("incomplete response from the proxy: \"" + head + "\"");
             }
             head.append((char) next);
         }
@@ -95,9 +97,9 @@ final class Tunnel {
                 out.write(buffer, 0, count);
             }
         } catch (SocketException ended) {
-            // one side was reset, or the other direction has ended and closed both
+            // One side was reset, or the opposite direction finished and closed both sockets.
         } catch (IOException e) {
-            LOG.debug("connection has ended", e);
+            LOG.debug("connection closed", e);
         }
     }
 

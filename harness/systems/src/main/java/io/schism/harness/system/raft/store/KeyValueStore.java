@@ -20,25 +20,26 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state: keys with value, version and revisions. Deterministic: the same requests at the same log indices leave the same
- * state and the same digest on every node. A position is the log index of the write. Safe for several threads.
+ * The replicated state: keys with their values, versions and revisions. A revision is the log index of the write.
+ * Deterministic: the same requests at the same log indices produce the same state and digest on every node.
+ * Thread-safe.
  */
 public final class KeyValueStore implements Keyspace {
     private static final int DIGESTS_REMEMBERED = 20_000;
     private static final int CHANGES_REMEMBERED = 200_000;
-    /** A node has little memory, and a list that grows is remembered once for each change. */
+    /** Bounds the memory of the change history, which stores a full copy of a growing list for every append. */
     private static final int CHARACTERS_REMEMBERED = 16_000_000;
 
     private static final int CHANGES_AT_ONCE = 5_000;
 
     private final TreeMap<String, Entry> entries = new TreeMap<>();
     private final TreeMap<Long, Long> digests = new TreeMap<>();
-    /** In their order; older ones are forgotten, and a snapshot has none. */
+    /** The change history, in revision order. Old changes are compacted, and snapshots do not include it. */
     private final List<Entry> changes = new ArrayList<>();
 
-    /** How long the values in them are together. */
+    /** Total length of the values in the change history. */
     private long characters;
-    /** Changes up to this index are forgotten. */
+    /** Changes up to and including this index have been compacted. */
     private long forgotten;
 
     private long chain;
@@ -60,18 +61,18 @@ public final class KeyValueStore implements Keyspace {
         return answer;
     }
 
-    /** Answers a request that only reads. */
+    /** Executes a read-only request against the current state. */
     public synchronized StoreAnswer read(StoreRequest request) {
         if (!request.readOnly()) {
-            throw new IllegalArgumentException("a request that writes must go through the log");
+            throw new IllegalArgumentException("write requests must go through the Raft log");
         }
         return RequestInterpreter.run(request, this, last());
     }
 
     /**
-     * The changes from this index on, as many as fit into one answer.
+     * Returns the changes since log index {@code from}, inclusive, up to the limit for one response.
      *
-     * @return empty when some of them are forgotten
+     * @return empty if that index has been compacted
      */
     public synchronized Optional<Told> changes(long from) {
         if (from <= forgotten) {
@@ -127,7 +128,7 @@ public final class KeyValueStore implements Keyspace {
         return Optional.of(List.copyOf(found.values()));
     }
 
-    /** Writes or deletes a key, and remembers the change. */
+    /** Writes or deletes a key, and appends the change to the history. */
     @Override
     public synchronized void change(Entry change) {
         store(change.key(), change.deleted() ? null : change);
@@ -139,17 +140,17 @@ public final class KeyValueStore implements Keyspace {
         return change.value() == null ? 0 : change.value().length();
     }
 
-    /** The log index up to which requests were applied; 0 for none. */
+    /** Returns the log index of the last applied request, or 0 if there is none. */
     public synchronized long last() {
         return digests.isEmpty() ? 0 : digests.lastKey();
     }
 
-    /** The digest at this index, or empty when it is no longer remembered. */
+    /** Returns the state digest at this log index, or empty if it is no longer retained. */
     public synchronized Optional<Long> digestAt(long index) {
         return Optional.ofNullable(digests.floorEntry(index)).map(Map.Entry::getValue);
     }
 
-    /** Writes everything. */
+    /** Serializes the current state, without the change history. */
     public synchronized void save(DataOutputStream out) throws IOException {
         out.writeLong(chain);
         out.writeLong(last());
@@ -163,7 +164,9 @@ public final class KeyValueStore implements Keyspace {
         }
     }
 
-    /** Replaces everything by what was saved. Computes the digest of the content again, so that a damaged snapshot shows. */
+    /**
+     * Replaces the state with one written by {@link #save}. Recomputes the content digest to expose a corrupt snapshot.
+     */
     public synchronized void load(DataInputStream in) throws IOException {
         entries.clear();
         digests.clear();
@@ -193,21 +196,21 @@ public final class KeyValueStore implements Keyspace {
         return Objects.requireNonNull(entry.value(), "value");
     }
 
-    /** 64-bit digests: FNV-1a over the bytes, then the finaliser of SplitMix64. Enough to find divergence, not to stop an attacker. */
+    /** 64-bit digests: FNV-1a followed by the SplitMix64 finalizer. Detects divergence, but is not cryptographic. */
     private static final class Digest {
         private static final long OFFSET = 0xcbf29ce484222325L;
         private static final long PRIME = 0x100000001b3L;
 
         private Digest() {}
 
-        /** Digest of one key's state. Those of all keys are added up, so their order does not matter. */
+        /** Returns the digest of one entry. Entry digests are summed, so the total is independent of order. */
         static long of(Entry entry) {
             long hash = bytes(OFFSET, entry.key().getBytes(StandardCharsets.UTF_8));
             hash = bytes(number(hash, entry.key().length()), value(entry).getBytes(StandardCharsets.UTF_8));
             return mixed(number(number(number(hash, entry.version()), entry.created()), entry.modified()));
         }
 
-        /** Digest of a command and of all before it. */
+        /** Extends the digest chain with a command and the content digest after applying it. */
         static long chained(long before, long index, byte[] command, long content) {
             return mixed(number(bytes(number(number(OFFSET, before), index), command), content));
         }

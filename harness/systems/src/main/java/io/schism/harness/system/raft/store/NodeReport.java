@@ -1,20 +1,20 @@
 package io.schism.harness.system.raft.store;
 
 /**
- * The state of one node, in its own words.
+ * The status that a node reports about itself.
  *
- * @param node its name
- * @param role {@code LEADER}, {@code FOLLOWER}, {@code CANDIDATE}, {@code LISTENER}
- * @param ready whether it serves: it runs and knows a leader, and is caught up in its own term when it leads itself
- * @param term current term
- * @param leader name of the leader it knows of; empty for none
- * @param vote name of the node it voted for in the current term; empty for none
- * @param commitIndex last index it knows to be committed
- * @param appliedIndex last index applied
- * @param snapshotIndex index of the latest snapshot; -1 for none
- * @param digestIndex the index the digest belongs to
- * @param known whether the node has applied that index and still remembers its digest
- * @param digest digest of all commands applied up to that index and of the state they left
+ * @param node the node's name
+ * @param role {@code LEADER}, {@code FOLLOWER}, {@code CANDIDATE} or {@code LISTENER}
+ * @param ready whether the node is running and knows a leader and, if it is the leader, has caught up in its term
+ * @param term the current term
+ * @param leader the name of the known leader, or an empty string
+ * @param vote the name of the node it voted for in the current term, or an empty string
+ * @param commitIndex the last index known to be committed
+ * @param appliedIndex the last applied index
+ * @param snapshotIndex the index of the latest snapshot, or -1
+ * @param digestIndex the index to which {@code digest} refers
+ * @param known whether the node has applied {@code digestIndex} and still retains its digest
+ * @param digest the digest of all commands applied up to {@code digestIndex} and of the resulting state
  */
 public record NodeReport(
         String node,

@@ -3,36 +3,36 @@ package io.schism.harness.system.raft.store;
 import io.schism.workloads.client.StoreException.Kind;
 import java.util.List;
 
-/** What a node answers. */
+/** A response from a node. */
 public sealed interface Reply {
     /**
-     * The answer to a {@link Request.Ask}.
+     * The result of a {@link Request.Ask}.
      *
-     * @param json as {@link io.schism.checkers.replay.StoreAnswer#json} has it; only who knows the request can read it
+     * @param json the serialized {@link io.schism.checkers.replay.StoreAnswer#json}; parsing it requires the request
      */
     record Answered(String json) implements Reply {}
 
     /**
-     * It was done.
+     * The result of a successful admin request.
      *
-     * @param index log index it reaches to, or 0 where that says nothing
+     * @param index the resulting log index, or 0 if not applicable
      */
     record Done(long index) implements Reply {}
 
-    /** All keys, as {@link KeyValueStore#save} writes them. Whoever gets the array owns it. */
+    /** The node's state, serialized by {@link KeyValueStore#save}. The receiver owns the array. */
     @SuppressWarnings("ArrayRecordComponent") // only sent, never compared
     record Saved(byte[] state) implements Reply {}
 
-    /** The names of the members that the node knows. */
+    /** The names of the members in the node's current configuration. */
     record Listed(List<String> members) implements Reply {
         public Listed {
             members = List.copyOf(members);
         }
     }
 
-    /** The node's state. */
+    /** The node's status. */
     record Standing(NodeReport report) implements Reply {}
 
-    /** The node could not or would not. The kind says whether it may still take effect. */
+    /** An error. The kind indicates whether the request may still take effect. */
     record Refused(Kind kind, String message) implements Reply {}
 }

@@ -2,41 +2,41 @@ package io.schism.harness.system.raft.store;
 
 import io.schism.checkers.replay.StoreRequest;
 
-/** What can be asked of a node. */
+/** A request to a node. */
 public sealed interface Request {
     /**
-     * Answers a request of a client and says at which log index. {@link StoreRequest.Changes} are those that the node has applied, and never go through
-     * the log.
+     * Executes a key-value request; the result includes its log index. {@link StoreRequest.Changes} is served from the
+     * node's local state and never goes through the log.
      *
-     * @param forwarded whether another node forwarded it; it is then not forwarded again
+     * @param forwarded whether another node forwarded the request, in which case it is not forwarded again
      */
     record Ask(StoreRequest request, boolean forwarded) implements Request {}
 
     /**
-     * Asks for the node's own state; never goes through the log.
+     * Requests the node's status. Never goes through the log.
      *
-     * @param index index at which the digest is wanted; 0 for the last one applied
+     * @param index the log index of the digest to return, or 0 for the last applied index
      */
     record Inspect(long index) implements Request {}
 
-    /** Asks for all keys that the node has; never goes through the log. */
+    /** Requests the node's serialized state. Never goes through the log. */
     record State() implements Request {}
 
-    /** Tells the node itself to take a snapshot. */
+    /** Makes the receiving node take a snapshot. */
     record TakeSnapshot() implements Request {}
 
-    /** Tells the node, which must lead, to hand leadership to another. */
+    /** Transfers leadership to another node. Must be sent to the leader. */
     record MoveLeader(String node) implements Request {}
 
-    /** Asks the node which members it knows. */
+    /** Requests the members in the node's current configuration. */
     record Members() implements Request {}
 
     /**
-     * Tells the node, which must lead, to let a member in, to take one out, or both in one step.
+     * Adds a member, removes one, or does both in one step. Must be sent to the leader.
      *
-     * @param joins the name of the new member; empty for none
-     * @param address where the others reach it
-     * @param leaves the name of the member that goes; empty for none
+     * @param joins the name of the member to add, or an empty string
+     * @param address the advertised address of the member to add
+     * @param leaves the name of the member to remove, or an empty string
      */
     record ChangeMembers(String joins, String address, String leaves) implements Request {}
 }

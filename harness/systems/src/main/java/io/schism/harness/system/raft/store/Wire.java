@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Requests and replies as bytes, for the network and the log. All nodes run the same build, so there is no version in them. They are written by hand,
- * because loading Jackson's mapper would slow down every start of a node.
+ * The binary encoding of requests and replies, for the network and the Raft log. It is unversioned because all nodes
+ * run the same build, and hand-written because loading Jackson's mapper would slow down node startup.
  */
 public final class Wire {
     private Wire() {}
@@ -66,7 +66,7 @@ public final class Wire {
                 case 4 -> new Request.MoveLeader(text(in));
                 case 5 -> new Request.Members();
                 case 6 -> new Request.ChangeMembers(text(in), text(in), text(in));
-                default -> throw new IOException("request tag " + tag);
+                default -> throw new IOException("unknown request tag " + tag);
             };
         });
     }
@@ -114,12 +114,12 @@ public final class Wire {
                 case 3 -> new Reply.Done(in.readLong());
                 case 4 -> listed(in);
                 case 5 -> new Reply.Saved(in.readAllBytes());
-                default -> throw new IOException("reply tag " + tag);
+                default -> throw new IOException("unknown reply tag " + tag);
             };
         });
     }
 
-    /** An answer as text. */
+    /** Wraps a store response in a reply, as JSON text. */
     public static Reply answered(StoreAnswer answer) {
         return new Reply.Answered(OperationJson.text(answer.json()));
     }
@@ -169,7 +169,9 @@ public final class Wire {
                 in.readLong());
     }
 
-    /** Length in four bytes, then UTF-8: {@code writeUTF} ends at 64 KB, which appended lists outgrow. */
+    /**
+     * Writes a four-byte length followed by UTF-8. {@code writeUTF} is limited to 64 KB, which appended lists exceed.
+     */
     static void write(DataOutputStream out, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         out.writeInt(bytes.length);
@@ -194,7 +196,7 @@ public final class Wire {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             return reading.from(in);
         } catch (IOException e) {
-            throw new UncheckedIOException("a message of " + bytes.length + " bytes does not parse", e);
+            throw new UncheckedIOException("cannot parse a " + bytes.length + "-byte message", e);
         }
     }
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CrashReasonTest {
-    /** The last lines of programs that ended, as their runtimes print them; a bar ends a line. */
+    /** Each case is the standard error of a crashed program, with {@code |} standing for a newline. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(
             delimiter = ';',

@@ -18,7 +18,7 @@ class TrafficLogTest {
     @TempDir
     Path run;
 
-    /** The report reads what this writes, on the clock of the history. */
+    /** Reads the log back as the report does, to verify that timestamps use the history's clock. */
     @Test
     void countsTimeFromTheBeginningOfTheHistory() throws IOException {
         Files.writeString(run.resolve("history.jsonl"), "");
@@ -29,7 +29,7 @@ class TrafficLogTest {
             log.lost(message(2, "n2", "lin-kv"), "cut");
         }
 
-        Traffic traffic = RunStore.open(run).readTraffic(CheckResult.valid("log", "nothing to say"));
+        Traffic traffic = RunStore.open(run).readTraffic(CheckResult.valid("log", "no violations"));
 
         assertThat(traffic.all()).isEqualTo(2);
         assertThat(traffic.messages()).extracting(Message::to).containsExactly("n2", "lin-kv");

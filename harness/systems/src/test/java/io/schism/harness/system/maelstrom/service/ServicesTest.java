@@ -67,7 +67,7 @@ class ServicesTest {
         assertThat(lost).isBetween(1, 199);
     }
 
-    /** Languages leave out what is null; Maelstrom's services read that as null. */
+    /** Many JSON libraries omit null fields, and Maelstrom's services treat missing fields as null. */
     @Test
     void takesWhatARequestLeavesOutForNull() throws Exception {
         LinearizableStore store = new LinearizableStore();

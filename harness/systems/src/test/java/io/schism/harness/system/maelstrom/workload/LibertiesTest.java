@@ -11,6 +11,7 @@ import io.schism.harness.system.AbilitySession;
 import io.schism.harness.system.maelstrom.bus.Latency;
 import io.schism.harness.system.maelstrom.bus.MessageBus;
 import io.schism.harness.system.maelstrom.bus.Mistakes.Mistake;
+import io.schism.harness.system.maelstrom.bus.Mistakes.Weight;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
 import io.schism.nemesis.target.Node;
 import io.schism.workloads.client.Client;
@@ -23,7 +24,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What nodes may answer, and what becomes of it: the outcome, its value, and how bad a mistake it is. In the JSON, a dot stands for a quotation mark. */
+/**
+ * Checks the outcome, value and violation severity for each kind of response. In the JSON, a dot stands for a double
+ * quote.
+ */
 @Timeout(60)
 class LibertiesTest {
     private static final ObjectMapper JSON =
@@ -45,39 +49,39 @@ class LibertiesTest {
                 "kafka           | poll     | null             | {.type.:.poll_ok.,.msgs.:{.1.:null}}          | OK  "
                         + " | {1=[]}         | []",
                 "txn-rw-register | txn      | [[.r.,1,null]]   | {.type.:.txn_ok.,.txn.:[[.r.,1,0]]}           | OK  "
-                        + " | [[r, 1, null]] | [HARMLESS]",
-                // Values may be any JSON, null too.
+                        + " | [[r, 1, null]] | [warning]",
+                // Values may be any JSON, including null.
                 "unique-ids      | generate | null             | {.type.:.generate_ok.,.id.:[.n0.,[1]]}        | OK  "
                         + " | [n0, [1]]      | []",
                 "lin-kv          | read     | null             | {.type.:.read_ok.,.value.:null}               | OK  "
                         + " | null           | []",
                 "lin-kv          | read     | null             | {.type.:.error.,.code.:20}                    | OK  "
                         + " | null           | []",
-                // An answer may have a number of its own, and unknown keys do no harm.
+                // A response may have its own msg_id. Unknown keys are only warnings.
                 "echo            | echo     | .x.              | {.type.:.echo_ok.,.echo.:.x.,.msg_id.:7}      | OK  "
                         + " | x              | []",
                 "echo            | echo     | .x.              | {.type.:.echo_ok.,.echo.:.x.,.node.:.n0.}     | OK  "
-                        + " | x              | [HARMLESS]",
-                // Definite errors are failures. Others leave open what happened, also those that nobody knows.
+                        + " | x              | [warning]",
+                // Definite errors are failures. All other codes, including unknown ones, are indeterminate.
                 "broadcast       | add      | 1                | {.type.:.error.,.code.:11,.text.:.no leader.} | FAIL"
                         + " | null           | []",
                 "broadcast       | add      | 1                | {.type.:.error.,.code.:0}                     | INFO"
                         + " | null           | []",
                 "broadcast       | add      | 1                | {.type.:.error.,.code.:13,.text.:.KeyError.}  | INFO"
-                        + " | null           | [HARMLESS]",
+                        + " | null           | [warning]",
                 "broadcast       | add      | 1                | {.type.:.error.,.code.:1234,.text.:.my own.}  | INFO"
                         + " | null           | []",
                 "broadcast       | add      | 1                | {.type.:.error.,.text.:.no code.}             | INFO"
-                        + " | null           | [HARMLESS]",
+                        + " | null           | [warning]",
                 "broadcast       | read     | null             | {.type.:.error.,.code.:13,.text.:.KeyError.}  | FAIL"
-                        + " | null           | [HARMLESS]",
-                // What no client could use.
+                        + " | null           | [warning]",
+                // Malformed responses.
                 "broadcast       | read     | null             | {.type.:.read_ok.}                            | INFO"
-                        + " | null           | [GRAVE]",
+                        + " | null           | [error]",
                 "g-counter       | read     | null             | {.type.:.read_ok.,.value.:.7.}                | INFO"
-                        + " | null           | [GRAVE]",
+                        + " | null           | [error]",
                 "txn-list-append | txn      | [[.r.,1,null]]   | {.type.:.txn_ok.,.txn.:[]}                    | INFO"
-                        + " | null           | [GRAVE]"
+                        + " | null           | [error]"
             })
     void takesAnswers(String workload, String f, String value, String answer, Type type, String read, String mistakes)
             throws IOException {
@@ -96,7 +100,11 @@ class LibertiesTest {
 
         assertThat(outcome.type()).isEqualTo(type);
         assertThat(String.valueOf(outcome.value())).isEqualTo(read);
-        assertThat(bus.mistakes().all().stream().map(Mistake::weight).toList()).hasToString(mistakes);
+        assertThat(bus.mistakes().all().stream()
+                        .map(Mistake::weight)
+                        .map(severity -> severity == Weight.GRAVE ? "error" : "warning")
+                        .toList())
+                .hasToString(mistakes);
     }
 
     private static Outcome invoke(Client client, Operation invocation) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class UnlessStalledTest {
     private static final long SECOND = 1_000_000_000L;
 
-    /** The final read at 30 s lacks an element that was added at the start. */
+    /** The final read at 30 s is missing an element that was added at the start. */
     @ParameterizedTest
     @CsvSource({"21, 29, UNKNOWN", "28, 29, INVALID", "2, 19, INVALID"})
     void excusesOnlyALongStallJustBeforeTheFinalReads(long from, long to, Verdict expected) {

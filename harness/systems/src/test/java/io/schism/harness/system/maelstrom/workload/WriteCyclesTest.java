@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two transactions write x and y: 1 and 2. */
+/** In each history, one transaction writes 1 to both x and y, and another writes 2 to both. */
 class WriteCyclesTest {
     private final List<Operation> operations = new ArrayList<>();
 
