@@ -163,7 +163,7 @@ class MaelstromRunTest {
 
         RunOutcome late = run(1, "python3", program + " late", "kafka");
         assertThat(late.result().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(late.result().reason()).contains("at n0", "offset");
+        assertThat(late.result().reason()).contains("on n0", "offset");
     }
 
     /** A node that answers whatever it is asked, but with its own mistake. */
@@ -240,7 +240,7 @@ class MaelstromRunTest {
         assertThat(run(1, "python3", program(lock).toString(), "lock").result().verdict())
                 .isEqualTo(Verdict.VALID);
         assertThat(run(1, "python3", program("").toString(), "lock").result().reason())
-                .contains("lock:", "at n0");
+                .contains("Lock held twice", "on n0");
     }
 
     @Test

@@ -46,7 +46,11 @@ record WithNodes(Checker checker, IntFunction<String> names) implements Checker 
     }
 
     private String named(String sentence) {
-        return PROCESS.matcher(sentence)
-                .replaceAll(found -> found.group() + " at " + names.apply(Integer.parseInt(found.group(1))));
+        return PROCESS.matcher(sentence).replaceAll(found -> {
+            String location = " on " + names.apply(Integer.parseInt(found.group(1)));
+            // Some checkers already name the node later in the same clause.
+            String clause = sentence.substring(found.end()).split("[,;]", 2)[0] + " ";
+            return clause.contains(location + " ") ? found.group() : found.group() + location;
+        });
     }
 }

@@ -171,6 +171,6 @@ class KeyValueStoreTest {
 
         assertThatThrownBy(() -> store.read(ahead))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("only 1");
+                .hasMessageContaining("the current revision is 1");
     }
 }
