@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>results</artifactId>
-  <description>The run directory, the report and the pictures.</description>
+  <description>Run storage, reports and diagrams.</description>
 
   <dependencies>
     <dependency>

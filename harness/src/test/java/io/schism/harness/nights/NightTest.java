@@ -70,12 +70,12 @@ class NightTest {
         NightReport report = wholeNight(RUN.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).as("%s %s", report.reason(), lines).isEqualTo(Verdict.VALID);
-        assertThat(folder().path().resolve("night.html")).content().contains("What passed", "store");
+        assertThat(folder().path().resolve("night.html")).content().contains("Passing workloads", "store");
         assertThat(folder().path().resolve("junit.xml")).content().contains("failures=\"0\" errors=\"0\"");
         assertThat(lines)
                 .as("the canary is no failure")
                 .noneMatch(line -> line.contains("invalid"))
-                .anyMatch(line -> line.contains("its stale reads were found, as they must be"));
+                .anyMatch(line -> line.contains("its stale reads were detected, as expected"));
     }
 
     @Test
@@ -83,7 +83,7 @@ class NightTest {
         NightReport stopped = night(RUN.formatted("valid", "invalid"), 3, 1, 1);
 
         assertThat(stopped.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(stopped.reason()).startsWith("the night was stopped after ").contains("nothing broke in 2 runs");
+        assertThat(stopped.reason()).startsWith("the night was stopped after ").contains("no failures in 2 runs");
         assertThat(folder().path().resolve("junit.xml")).content().contains("errors=\"1\"", "the night was stopped");
         assertThat(folder().path().resolve("metrics.prom")).content().contains("schism_night_verdict 2\n");
 
@@ -210,7 +210,7 @@ class NightTest {
         NightReport report = night(RUN.formatted("valid", "valid"), 4, 1, 1);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains("the stale reads of the canary were not found");
+        assertThat(report.reason()).contains("the canary's stale reads were not detected");
     }
 
     @Test
@@ -276,7 +276,7 @@ class NightTest {
     void twoNightsInOneFolderAreRefused() throws IOException {
         try (NightFolder.Hold first = folder().hold()) {
             assertThatThrownBy(() -> night(RUN.formatted("valid", "invalid"), 3, 1, 1))
-                    .hasMessageContaining("another night is being made in");
+                    .hasMessageContaining("another campaign is running in");
         }
 
         night(RUN.formatted("valid", "invalid"), 3, 1, 1);

@@ -77,8 +77,8 @@ class ClusterDiagramTest {
             }
 
             assertThat(text(browser, ".cause"))
-                    .isEqualTo("n3 was cut off at 4.0 s, n1 led term 2 from 5.0 s,"
-                            + " n3 answered the read as leader of term 1 at 7.0 s.");
+                    .isEqualTo("n3 was partitioned at 4.0 s, n1 led term 2 from 5.0 s,"
+                            + " n3 served the read as leader of term 1 at 7.0 s.");
             assertThat(text(browser, ".contradiction-call.wrong")).contains("read → 1");
             assertThat(text(browser, ".contradiction-call:not(.wrong)")).contains("write");
             assertThat(count(browser, ".role.deposed"))

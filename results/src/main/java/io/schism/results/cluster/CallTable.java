@@ -42,7 +42,7 @@ final class CallTable {
         List<String> lines = new CallTable(run, contradiction, calls).lines(calls);
         int others = contradiction.calls().size() - calls.size();
         if (others > 0) {
-            lines.add("  and " + others + " earlier; the report shows all");
+            lines.add("  and " + others + " earlier; see the report for all");
         }
         return lines;
     }
@@ -82,10 +82,10 @@ final class CallTable {
                 call.invocation().time(),
                 List.of(
                         (call.equals(contradiction.wrong()) ? "✗ " : "  ") + "process " + process
-                                + (node.isEmpty() ? "" : " at " + node),
+                                + (node.isEmpty() ? "" : " on " + node),
                         moment(call.invocation().time()),
                         call.completion() == null
-                                ? "no answer"
+                                ? "no response"
                                 : moment(call.completion().time()),
                         (words.length() <= LONGEST ? words : words.substring(0, LONGEST) + "…")
                                 + (call.ending() == Ending.OK

@@ -96,17 +96,17 @@ final class EndedLease {
                                 + Facts.at(Objects.requireNonNull(fault.healed())) + ", " + next.node()
                                 + " led term " + next.span().term() + " from "
                                 + Facts.at(next.span().from()) + ". Leases that were renewed at "
-                                + Facts.at(Contradiction.end(renewal)) + " were gone "
+                                + Facts.at(Contradiction.end(renewal)) + " expired "
                                 + TimeUnit.NANOSECONDS.toMillis(gone - Contradiction.end(renewal)) + " ms later, after "
-                                + old.node() + " had come back.",
+                                + old.node() + " had rejoined.",
                         Facts.begun(fault)));
     }
 
     private static String absence(Reign old, FaultWindow fault) {
         if (!paused(old, fault)) {
-            return "was cut off";
+            return "was partitioned";
         }
-        return Roles.pauses(fault) ? "was paused" : "waited for its disk";
+        return Roles.pauses(fault) ? "was paused" : "was blocked on fsync";
     }
 
     /** Whether the lease still had time by the clock of the old leader when that was back. Then something else has ended it. */

@@ -50,11 +50,11 @@ final class LostLock {
         if (active - from >= SILENCE) {
             return takenBetween(all, holder, from, active)
                     .map(other -> new Cause(
-                            "Process " + holder + " got the lock at " + Facts.at(from) + " and then did nothing until "
+                            "Process " + holder + " acquired the lock at " + Facts.at(from) + " and then stalled until "
                                     + Facts.at(active)
                                     + "; meanwhile, at " + Facts.at(Contradiction.end(other)) + ", process "
-                                    + other.invocation().process() + " got it, and process " + holder
-                                    + " continued as if it still had it.",
+                                    + other.invocation().process() + " acquired it, and process " + holder
+                                    + " continued as if it still held it.",
                             from));
         }
         return own.stream()
@@ -64,11 +64,11 @@ final class LostLock {
                 .flatMap(release -> takenBetween(
                                 all, holder, from, release.invocation().time())
                         .map(other -> new Cause(
-                                "Process " + holder + " got the lock at " + Facts.at(from)
+                                "Process " + holder + " acquired the lock at " + Facts.at(from)
                                         + ", but had lost it when it released it at "
                                         + Facts.at(release.invocation().time()) + "; process "
                                         + other.invocation().process()
-                                        + " had got it at " + Facts.at(Contradiction.end(other)) + ".",
+                                        + " had acquired it at " + Facts.at(Contradiction.end(other)) + ".",
                                 from)));
     }
 

@@ -98,7 +98,7 @@ final class Picture {
         for (Span span : node.roles()) {
             if (span.role() == Role.LEADER && seen(span.from(), span.to())) {
                 bar("leader", span.from(), span.to(), line - 3, 8);
-                words("time", x(span.from()), x(span.from()), line + ROW - 2, "leads term " + span.term());
+                words("time", x(span.from()), x(span.from()), line + ROW - 2, "leader, term " + span.term());
             }
         }
         return line + ROW;

@@ -60,8 +60,8 @@ final class PowerLoss {
                 .filter(fault -> first <= Facts.begun(fault) && last >= Facts.begun(fault))
                 .findFirst()
                 .map(fault -> new Cause(
-                        lostPower(fault) + "; position " + position + ", reported at " + Facts.at(first)
-                                + ", was another change at " + Facts.at(last) + ".",
+                        lostPower(fault) + "; revision " + position + ", observed at " + Facts.at(first)
+                                + ", held a different change at " + Facts.at(last) + ".",
                         first));
     }
 

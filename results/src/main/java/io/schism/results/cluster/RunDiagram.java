@@ -110,11 +110,12 @@ public final class RunDiagram {
         }
         String some = drawn.size() == traffic.all()
                 ? ""
-                : "The page has " + Amounts.count(drawn.size()) + " of " + Amounts.count(traffic.all()) + ": all from "
+                : "This page shows " + Amounts.count(drawn.size()) + " of " + Amounts.count(traffic.all())
+                        + ": all from "
                         + Amounts.moment(drawn.get(0).sent()) + " to "
                         + Amounts.moment(drawn.get(drawn.size() - 1).sent()) + "; messages.jsonl has the others. ";
-        return "Arrows are messages between nodes, ✕ those that were lost. " + some
-                + "Where many are close together, some are left out: zoom in to see them.";
+        return "Arrows are messages between nodes, ✕ marks lost ones. " + some
+                + "Dense areas are thinned out; zoom in to see every message.";
     }
 
     /** The contradiction as SVG, for documents and issues; empty without one. */
@@ -228,8 +229,8 @@ public final class RunDiagram {
                     .map(change -> change.get(0) + (change.size() > 2 ? " = " + change.get(2) : " deleted"))
                     .toList();
             return there.isEmpty()
-                    ? "changes up to position " + answer.get("at")
-                    : "position " + position + ": " + String.join(", ", there);
+                    ? "changes up to revision " + answer.get("at")
+                    : "revision " + position + ": " + String.join(", ", there);
         }
         String request = invocation.f();
         try {
@@ -243,7 +244,7 @@ public final class RunDiagram {
                         && entry.size() > 2
                 ? " → " + entry.get(2)
                 : "";
-        return "position " + answer.get("at") + ": " + request + value;
+        return "revision " + answer.get("at") + ": " + request + value;
     }
 
     private Part part(RecordedCall evidence) {

@@ -58,7 +58,7 @@ final class StaleRead {
                                 ? asked(node, reign)
                                 : reign.to() < answered
                                         ? node + " still believed that it led term " + reign.term()
-                                                + " when it was asked at " + Facts.at(begun)
+                                                + " when the read was sent at " + Facts.at(begun)
                                         : wentOn(old.get(), later))
                         + ".",
                 apart.map(Cause::from).orElse(later.span().from())));
@@ -73,7 +73,7 @@ final class StaleRead {
                 .map(Contradiction::end)
                 .toList();
         return old.node()
-                + (reads.size() > 1 ? " still answered reads" : " answered the read")
+                + (reads.size() > 1 ? " still served reads" : " served the read")
                 + " as leader of term " + old.span().term()
                 + (reads.size() > 1
                         ? " until " + Facts.at(reads.stream().reduce(answered, Math::max))
@@ -82,10 +82,10 @@ final class StaleRead {
 
     /** A follower passes default reads on to its leader, and asks it before it answers any other. */
     private String asked(String leader, Span reign) {
-        String read = facts.nodeOf(wrong) + " answered the read at " + Facts.at(Contradiction.end(wrong));
+        String read = facts.nodeOf(wrong) + " served the read at " + Facts.at(Contradiction.end(wrong));
         return facts.setting("read").equals("default")
-                ? read + " with what " + leader + " told it as leader of term " + reign.term()
-                : read + " after asking " + leader + ", which still believed that it led term " + reign.term();
+                ? read + " with the response from " + leader + ", the leader of term " + reign.term()
+                : read + " after consulting " + leader + ", which still believed that it led term " + reign.term();
     }
 
     /** The node that led while it answered: the one that was asked, or the leader that one followed all the time. */
@@ -121,7 +121,7 @@ final class StaleRead {
                 .filter(fault -> fault.cut().contains(heartbeats) && fault.cut().contains(answers))
                 .findFirst()
                 .map(fault -> new Cause(
-                        old + " was cut off" + from(old, fault) + " at " + Facts.at(Facts.begun(fault)),
+                        old + " was partitioned" + from(old, fault) + " at " + Facts.at(Facts.begun(fault)),
                         Facts.begun(fault)));
         Optional<Cause> oneWay = facts.inForce(election)
                 .filter(fault -> fault.cut().contains(heartbeats))
@@ -158,14 +158,14 @@ final class StaleRead {
                         .allMatch(other -> other.equals(node) || fault.cut().contains(new Link(other, node))))
                 .findFirst()
                 .map(fault -> fault.healed() == null || fault.healed() > answered
-                        ? new Cause(node + " was cut off at " + Facts.at(Facts.begun(fault)), Facts.begun(fault))
-                        : during(node, "cut off", fault));
+                        ? new Cause(node + " was partitioned at " + Facts.at(Facts.begun(fault)), Facts.begun(fault))
+                        : during(node, "partitioned", fault));
         Optional<Cause> before = cutOff.or(() -> paused(node, missed));
         return Optional.of(new Cause(
-                before.map(cause -> cause.sentence() + " and then").orElse(node) + " answered the read at "
+                before.map(cause -> cause.sentence() + " and then").orElse(node) + " served the read at "
                         + Facts.at(answered)
-                        + " from its own copy, which was out of date: " + facts.setting("read")
-                        + " reads ask no other node.",
+                        + " from stale local state: " + facts.setting("read")
+                        + " reads do not consult a quorum.",
                 before.map(Cause::from).orElse(wrong.invocation().time())));
     }
 

@@ -30,13 +30,13 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
     /** How a call ended. {@code fail} has two meanings, and the pages tell them apart. */
     public enum Ending {
         /** {@code ok}: it took effect. */
-        OK("ok", "took effect"),
+        OK("ok", "ok"),
         /** {@code fail}: the data did not allow it, for example a compare-and-set that met another value. */
-        REFUSED("refused", "refused by the data"),
+        REFUSED("refused", "precondition failed"),
         /** {@code fail}: no node served it, for example because the connection was cut. */
-        UNSERVED("unserved", "not served"),
+        UNSERVED("unserved", "unavailable"),
         /** {@code info}, or never completed: it may take effect at any later moment, or never. */
-        UNKNOWN("info", "unknown");
+        UNKNOWN("info", "indeterminate");
 
         private final String word;
         private final String words;

@@ -31,7 +31,7 @@ final class Comparisons {
     /** A figure of runs that is compared. */
     enum Figure {
         RATE(NightRun.RATE, "throughput", "ok_per_second", 1),
-        P99(NightRun.P99, "99th percentile of latency", "p99_seconds", 0.001),
+        P99(NightRun.P99, "p99 latency", "p99_seconds", 0.001),
         OUTAGE(NightRun.OUTAGE, "longest unavailability", "longest_outage_seconds", 0.001);
 
         private final String key;
@@ -75,7 +75,7 @@ final class Comparisons {
         String sentence() {
             double from = median(before);
             return what + ": " + figure.words + (now > from ? " rose from " : " fell from ") + figure.shown(from)
-                    + " to " + figure.shown(now) + "; in " + before.length + " earlier nights it was "
+                    + " to " + figure.shown(now) + "; in " + before.length + " earlier campaigns it ranged from "
                     + figure.shown(Arrays.stream(before).min().orElseThrow()) + " to "
                     + figure.shown(Arrays.stream(before).max().orElseThrow());
         }

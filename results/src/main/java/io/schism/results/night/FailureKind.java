@@ -100,9 +100,10 @@ record FailureKind(
     }
 
     String often() {
-        return times + " of " + Amounts.count(tried, "run") + " with " + String.join(" or ", workloads) + " there"
+        return times + " of " + Amounts.count(tried, "run") + " with " + String.join(" or ", workloads)
+                + " on this target"
                 + (!isNew()
-                        ? "; first seen in the night of " + before
+                        ? "; first seen in the campaign of " + before
                         : bug().isEmpty() ? "; new tonight" : "; first seen tonight");
     }
 

@@ -18,10 +18,10 @@ final class NightFiles {
 
     /** A summary in GitHub's Markdown. */
     static String markdown(NightReport night) {
-        StringBuilder text = new StringBuilder("## " + Headline.glyph(night.verdict()) + " Night of " + night.day()
-                + ": " + night.verdict().word() + "\n\n" + plain(night.reason()) + ".\n");
+        StringBuilder text = new StringBuilder("## " + Headline.glyph(night.verdict()) + " Nightly campaign "
+                + night.day() + ": " + night.verdict().word() + "\n\n" + plain(night.reason()) + ".\n");
         if (!night.kinds().isEmpty()) {
-            text.append("\n| failure | how often | repeat |\n| --- | --- | --- |\n");
+            text.append("\n| failure | frequency | repeat |\n| --- | --- | --- |\n");
             night.kinds()
                     .forEach(kind -> text.append("| %s%s | %s | `%s` |\n"
                             .formatted(
@@ -34,7 +34,8 @@ final class NightFiles {
                                     kind.command())));
         }
         if (!night.green().isEmpty()) {
-            text.append("\n| passed | runs | highest possible failure rate (95 % confidence) |\n| --- | --: | --: |\n");
+            text.append(
+                    "\n| passed | runs | upper bound on the failure rate (95 % confidence) |\n| --- | --: | --: |\n");
             night.green()
                     .forEach(line -> text.append("| %s on %s | %s | %s |\n"
                             .formatted(line.workload(), plain(line.place()), line.passed(), line.bound())));
@@ -58,13 +59,14 @@ final class NightFiles {
                     accepted.contains(run.kind()) ? Verdict.VALID : run.broke() ? Verdict.INVALID : run.verdict(),
                     run.reason(),
                     (accepted.contains(run.kind())
-                                    ? "Only the known bug " + run.explanation().bug() + " showed, which is accepted.\n"
+                                    ? "Only the known bug " + run.explanation().bug()
+                                            + " occurred, and it is accepted.\n"
                                     : "")
                             + NightReport.command(run)));
         }
         night.missing()
                 .ifPresent(why -> cases.add(
-                        new JunitXml.Case("schism", "the whole night", Duration.ZERO, Verdict.UNKNOWN, why, "")));
+                        new JunitXml.Case("schism", "campaign completed", Duration.ZERO, Verdict.UNKNOWN, why, "")));
         cases.add(new JunitXml.Case(
                 "schism",
                 "canary",
@@ -82,25 +84,28 @@ final class NightFiles {
      */
     static String prometheus(NightReport night) {
         StringBuilder text = new StringBuilder();
-        metric(text, "verdict", "Verdict of the night: 0 valid, 1 invalid, 2 unknown.");
+        metric(text, "verdict", "Verdict of the campaign: 0 valid, 1 invalid, 2 unknown.");
         int verdict = night.verdict() == Verdict.VALID ? 0 : night.verdict() == Verdict.INVALID ? 1 : 2;
         text.append("schism_night_verdict ").append(verdict).append('\n');
-        metric(text, "runs", "Runs by verdict; a failed one ended without any.");
+        metric(text, "runs", "Runs by verdict; failed means that the run ended without a verdict.");
         Map<String, Long> words = night.runs().stream()
                 .collect(Collectors.groupingBy(NightRun::word, TreeMap::new, Collectors.counting()));
         words.forEach((word, runs) -> text.append("schism_night_runs{verdict=\"%s\"} %d\n".formatted(word, runs)));
         metric(
                 text,
                 "failure_kinds",
-                "Kinds of failure; new ones are no known bug, and no earlier night has seen them.");
+                "Kinds of failure; new means neither a known bug nor seen in an earlier campaign.");
         long fresh = night.kinds().stream()
                 .filter(kind -> kind.isNew() && kind.bug().isEmpty())
                 .count();
         text.append("schism_night_failure_kinds{new=\"true\"} %d\nschism_night_failure_kinds{new=\"false\"} %d\n"
                 .formatted(fresh, night.kinds().size() - fresh));
-        metric(text, "canary_found", "Whether the run with a known bug was found invalid.");
+        metric(text, "canary_found", "1 if the canary's seeded bug was detected, otherwise 0.");
         text.append("schism_night_canary_found ").append(night.alive() ? 1 : 0).append('\n');
-        metric(text, "figure", "Median over the runs of a workload in a place, in operations a second or seconds.");
+        metric(
+                text,
+                "figure",
+                "Median over the runs of a workload on a target, in operations per second or in seconds.");
         night.comparisons()
                 .medians()
                 .forEach(median -> text.append("schism_night_figure{place=\"%s\",workload=\"%s\",figure=\"%s\"} %s\n"

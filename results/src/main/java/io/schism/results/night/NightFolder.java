@@ -74,11 +74,11 @@ public final class NightFolder {
                     .map(NightRun::started)
                     .min(Comparator.naturalOrder())
                     .orElseThrow(() -> new IllegalArgumentException(
-                            part + " holds no runs of a night; give the folder in which night.jsonl is"));
+                            part + " contains no campaign runs; pass the directory that contains night.jsonl"));
             days.putIfAbsent(dayOf(began), part);
         }
         if (days.size() > 1) {
-            throw new IllegalArgumentException("these are parts of different nights: "
+            throw new IllegalArgumentException("cannot merge parts of different campaigns: "
                     + days.entrySet().stream()
                             .map(night -> night.getValue() + " of " + night.getKey())
                             .collect(Collectors.joining(", ")));
@@ -108,7 +108,7 @@ public final class NightFolder {
                     .map(NightFolder::new)
                     .toList();
         } catch (IOException e) {
-            throw new RunStoreException("cannot read the nights", nights, e);
+            throw new RunStoreException("cannot list the campaigns in", nights, e);
         }
     }
 
@@ -157,8 +157,8 @@ public final class NightFolder {
         } catch (IOException e) {
             throw new RunStoreException("cannot lock", file, e);
         }
-        throw new RunStoreException(
-                "another night is being made in " + path + "; wait for its end, or choose another folder with --runs");
+        throw new RunStoreException("another campaign is running in " + path
+                + "; wait for it to finish, or choose another directory with --runs");
     }
 
     private static boolean locked(FileChannel channel) throws IOException {
@@ -184,7 +184,7 @@ public final class NightFolder {
         try {
             Files.createDirectories(path);
         } catch (IOException e) {
-            throw new RunStoreException("cannot make", path, e);
+            throw new RunStoreException("cannot create", path, e);
         }
         AtomicFile.write(path.resolve(name), content);
     }

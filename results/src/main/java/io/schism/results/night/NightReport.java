@@ -137,24 +137,23 @@ public final class NightReport {
         if (runs.isEmpty()) {
             sentences.add("nothing was tested");
         } else if (kinds.isEmpty()) {
-            sentences.add("nothing broke in " + all);
+            sentences.add("no failures in " + all);
         } else if (broken.isEmpty()) {
-            sentences.add("nothing but accepted known bugs (" + bugs(kinds) + ") showed in " + all);
+            sentences.add("only accepted known bugs (" + bugs(kinds) + ") occurred in " + all);
         } else {
             sentences.add(Amounts.count(broken.size(), "kind") + " of failure in " + all + ", " + fresh + " new tonight"
                     + (bugs(broken).isEmpty() ? "" : "; known bugs: " + bugs(broken)));
         }
         if (!alive()) {
-            sentences.add(
-                    "the stale reads of the canary were not found, so this night cannot be trusted to find anything"
-                            + canaries.stream()
-                                    .filter(run -> run.verdict() == null || run.verdict() == Verdict.UNKNOWN)
-                                    .findFirst()
-                                    .map(run -> " (it was " + run.word() + ": " + run.reason() + ")")
-                                    .orElse(""));
+            sentences.add("the canary's stale reads were not detected, so this campaign may miss bugs"
+                    + canaries.stream()
+                            .filter(run -> run.verdict() == null || run.verdict() == Verdict.UNKNOWN)
+                            .findFirst()
+                            .map(run -> " (it was " + run.word() + ": " + run.reason() + ")")
+                            .orElse(""));
         }
         if (!undecided().isEmpty()) {
-            sentences.add(Amounts.count(undecided().size(), "run") + " could not be decided");
+            sentences.add(Amounts.count(undecided().size(), "run") + " inconclusive");
         }
         if (!broken.isEmpty()) {
             missing.ifPresent(sentences::add);
@@ -276,7 +275,7 @@ public final class NightReport {
 
     /** {@code night.html}: one file that opens offline. */
     public String html() {
-        return Page.plain("Night of " + day + ": " + verdict().word(), "night", this);
+        return Page.plain("Nightly campaign " + day + ": " + verdict().word(), "night", this);
     }
 
     String glyph() {
@@ -289,13 +288,11 @@ public final class NightReport {
 
     String canary() {
         if (canaries.isEmpty()) {
-            return "No canary was run yet.";
+            return "No canary has run yet.";
         }
-        return alive()
-                ? "The first run lets nodes answer reads from their own copies, to test the night itself. Its stale reads were found,"
-                        + " as they must be."
-                : "The first run lets nodes answer reads from their own copies, to test the night itself. Its stale reads were not"
-                        + " found in "
-                        + Amounts.count(canaries.size(), "attempt") + ".";
+        return "The canary run lets nodes serve reads from local state, to verify that the campaign can detect bugs."
+                + (alive()
+                        ? " Its stale reads were detected, as expected."
+                        : " Its stale reads were not detected in " + Amounts.count(canaries.size(), "attempt") + ".");
     }
 }

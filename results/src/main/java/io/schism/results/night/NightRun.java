@@ -184,8 +184,8 @@ public record NightRun(
     /** The reason of the verdict; of a canary, what it says about the night. */
     public String outcome() {
         return switch (word()) {
-            case "found" -> "its stale reads were found, as they must be, so this night can find bugs";
-            case "missed" -> "its stale reads did not show; the canary is tried up to four times";
+            case "found" -> "its stale reads were detected, as expected, so this campaign can find bugs";
+            case "missed" -> "no stale read was detected; the canary runs up to four times";
             default -> reason;
         };
     }

@@ -84,8 +84,8 @@ final class ChartData {
         return drawn == calls.size()
                 ? ""
                 : "About " + Amounts.count(drawn) + " of " + Amounts.count(calls.size())
-                        + " operations are drawn: of each short stretch of time the slowest, the fastest and two others."
-                        + " Lines and rates count all.";
+                        + " operations are drawn: the slowest, the fastest and two others per time slice."
+                        + " Percentiles and throughput include all operations.";
     }
 
     private static List<RecordedCall> ended(List<RecordedCall> calls, RecordedCall.Ending ending) {

@@ -16,6 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param folded whether it repeats what an earlier one shows, so that only its sentence is in sight
  * @param checker the checker that found it
  * @param title the anomaly
- * @param contradiction one sentence
+ * @param message the violation, in one sentence
  * @param explanation the whole argument, if it says more than the contradiction
  * @param facts further details of the checker
  * @param image address of the checker's own drawing
@@ -45,7 +47,7 @@ record EvidenceSection(
         boolean folded,
         String checker,
         String title,
-        String contradiction,
+        String message,
         String explanation,
         DetailTree facts,
         String image,
@@ -58,6 +60,7 @@ record EvidenceSection(
         String surroundingsSentence,
         String lines,
         long moment) {
+    private static final Pattern ANOMALY_NAME = Pattern.compile("([A-Z][^:.]{1,60}): ");
     private static final int MOST_CALLS = 300;
     private static final int MOST_EXPLANATION = 20_000;
     private static final int MOST_LINES_NAMED = 12;
@@ -117,12 +120,12 @@ record EvidenceSection(
                 "evidence-section-" + number,
                 folded,
                 checker.checker(),
-                evidence.title(),
-                evidence.contradiction(),
+                heading(evidence),
+                withoutTitle(evidence),
                 explanation(evidence),
                 DetailTree.of(facts(evidence)),
                 image,
-                svg != null && image.isEmpty() ? "The drawing is too large for this page; see verdict.json." : "",
+                svg != null && image.isEmpty() ? "The diagram is too large for this page; see verdict.json." : "",
                 timeline,
                 timelineSentence(evidence, calls.size(), drawn.size()),
                 drawn.stream().map(Tables.Call::of).toList(),
@@ -176,6 +179,19 @@ record EvidenceSection(
         return facts;
     }
 
+    /** Returns the message without a leading anomaly name that would repeat the section's title. */
+    private static String withoutTitle(Evidence evidence) {
+        String message = evidence.contradiction();
+        String prefix = heading(evidence) + ": ";
+        return message.startsWith(prefix) ? message.substring(prefix.length()) : message;
+    }
+
+    /** Returns the anomaly name that starts the message, such as "Stale read", or else the anomaly's id. */
+    private static String heading(Evidence evidence) {
+        Matcher name = ANOMALY_NAME.matcher(evidence.contradiction());
+        return name.lookingAt() ? name.group(1) : evidence.title();
+    }
+
     private static String explanation(Evidence evidence) {
         String text = evidence.explanation().strip();
         if (text.equals(evidence.contradiction().strip())) {
@@ -187,12 +203,12 @@ record EvidenceSection(
     private static String timelineSentence(Evidence evidence, int calls, int drawn) {
         String some = drawn < calls ? " The last " + drawn + " are drawn." : "";
         if (!(evidence.details().get("operationsBefore") instanceof Number all)) {
-            return (calls == 1 ? "The operation" : "The " + Amounts.count(calls, "operation")) + " behind it." + some;
+            return Amounts.count(calls, "operation") + (calls == 1 ? " is" : " are") + " involved." + some;
         }
-        return "What shows it: " + Amounts.count(calls) + " of " + Amounts.count(all.longValue(), "operation")
-                + " up to then. They fail by themselves, too." + some
+        return "Counterexample: " + Amounts.count(calls) + " of " + Amounts.count(all.longValue(), "operation")
+                + " up to the violation. This subset is invalid on its own." + some
                 + (Boolean.TRUE.equals(evidence.details().get("confirmed"))
-                        ? " A second, simpler search confirms the contradiction."
+                        ? " A second, simpler search confirms the violation."
                         : "");
     }
 

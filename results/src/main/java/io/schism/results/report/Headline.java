@@ -44,7 +44,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
         if (!verdict.equals(Verdict.VALID.word()) || (served * FEW >= all.total() && gap * LONG < figures.span())) {
             return this;
         }
-        String words = " Weak evidence, though: nodes served " + Amounts.count(served) + " of "
+        String words = " The evidence is weak, however: nodes served " + Amounts.count(served) + " of "
                 + Amounts.count(all.total(), "operation")
                 + (gap * LONG < figures.span() ? "." : ", and none for " + Amounts.duration((long) gap) + ".");
         return new Headline(verdict, glyph, meaning + words, reason);
@@ -69,9 +69,9 @@ public record Headline(String verdict, String glyph, String meaning, String reas
 
     private static String meaning(Verdict verdict) {
         return switch (verdict) {
-            case VALID -> "Every promise that was checked was kept.";
-            case INVALID -> "The system broke a promise";
-            case UNKNOWN -> "The checks could not decide whether the system is right or wrong.";
+            case VALID -> "No checker found a violation.";
+            case INVALID -> "The system violated a guarantee";
+            case UNKNOWN -> "The checkers could not determine whether the system behaved correctly.";
         };
     }
 

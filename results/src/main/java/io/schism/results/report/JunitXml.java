@@ -64,7 +64,7 @@ public final class JunitXml {
             xml.writeEndDocument();
             xml.close();
         } catch (XMLStreamException e) {
-            throw new IllegalStateException("a writer in memory does not fail", e);
+            throw new IllegalStateException("cannot write JUnit XML to a string", e);
         }
         return text + "\n";
     }

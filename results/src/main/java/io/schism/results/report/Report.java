@@ -120,7 +120,7 @@ public final class Report {
                         + set.entrySet().stream().map(String::valueOf).sorted().collect(Collectors.joining(", "))
                 : "";
         return WALL_CLOCK.format(info.started()) + ", environment " + info.environment() + ", seed " + info.seed()
-                + settings + (info.ended() == null ? ", not ended" : "");
+                + settings + (info.ended() == null ? ", unfinished" : "");
     }
 
     /** What {@code report.mustache} prints. */

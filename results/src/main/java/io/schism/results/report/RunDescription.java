@@ -41,7 +41,7 @@ final class RunDescription {
         run.faults().stream()
                 .filter(fault -> fault.begun() != null && !fault.proven())
                 .map(fault -> "Fault " + fault.id() + " (" + fault.name()
-                        + ") is not proven, so it counts as not happened"
+                        + ") was not verified, so it does not count"
                         + (fault.evidence().isEmpty() ? "." : ": " + fault.evidence() + "."))
                 .forEach(sentences::add);
         run.faults().stream()
@@ -71,7 +71,7 @@ final class RunDescription {
         String clients = info.concurrency() == 0
                 ? ""
                 : ", by " + Amounts.count(info.concurrency())
-                        + (info.concurrency() == 1 ? " process" : " processes at a time");
+                        + (info.concurrency() == 1 ? " process" : " concurrent processes");
         return Amounts.count(all.total(), "operation") + where + " in " + Amounts.duration(figures.span()) + clients
                 + ": " + String.join(", ", outcomes(figures)) + bookkeeping(figures) + ".";
     }

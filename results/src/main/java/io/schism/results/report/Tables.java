@@ -115,7 +115,7 @@ final class Tables {
             return errors.stream()
                     .limit(MOST)
                     .map(error -> new Errors(
-                            error.kind().isEmpty() ? "no reason given" : OperationText.cut(error.kind()),
+                            error.kind().isEmpty() ? "no error message" : OperationText.cut(error.kind()),
                             error.ending().word(),
                             error.ending().words(),
                             error.byNode().stream()
@@ -164,13 +164,13 @@ final class Tables {
                             ? NONE
                             : again(serving.again(fault)),
                     begun == null ? "unknown" : fault.proven() ? "valid" : "invalid",
-                    begun == null ? "did not begin" : fault.proven() ? "✓ proven" : "✗ no proof",
+                    begun == null ? "not injected" : fault.proven() ? "✓ verified" : "✗ not verified",
                     fault.evidence(),
                     fault.problem());
         }
 
         private static String again(OptionalLong nanos) {
-            return nanos.isPresent() ? Amounts.duration(nanos.getAsLong()) : "not by the end";
+            return nanos.isPresent() ? Amounts.duration(nanos.getAsLong()) : "not before the run ended";
         }
 
         private static String moment(@Nullable Long nanos) {
@@ -217,8 +217,8 @@ final class Tables {
                             Amounts.millis(family.medianRecovery()),
                             Amounts.millis(family.longestRecovery()))));
             if (availability.longestCalmGap() != null) {
-                rows.add(new Outage(
-                        "(no fault in force)", "", "", Amounts.millis(availability.longestCalmGap()), "", ""));
+                rows.add(
+                        new Outage("(no active fault)", "", "", Amounts.millis(availability.longestCalmGap()), "", ""));
             }
             return rows;
         }

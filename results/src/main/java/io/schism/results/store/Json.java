@@ -106,7 +106,7 @@ public final class Json {
                         DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
                 .treeToValue(upgraded(text, type), type);
         if (record == null) {
-            throw new JsonParseException(null, "there is nothing in it");
+            throw new JsonParseException(null, "expected a JSON object, found null");
         }
         return record;
     }
@@ -121,7 +121,7 @@ public final class Json {
         try {
             return mapper.writeValueAsString(value);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("this value cannot be JSON: " + e.getOriginalMessage(), e);
+            throw new IllegalArgumentException("cannot serialize the value as JSON: " + e.getOriginalMessage(), e);
         }
     }
 

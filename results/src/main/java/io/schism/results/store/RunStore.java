@@ -165,7 +165,7 @@ public final class RunStore {
                         parent + " is a link that leads out of the runs directory; remove the link");
             }
         } catch (IOException e) {
-            throw new RunStoreException("cannot make the runs directory", parent, e);
+            throw new RunStoreException("cannot create the runs directory", parent, e);
         }
     }
 
@@ -177,7 +177,7 @@ public final class RunStore {
             } catch (FileAlreadyExistsException e) {
                 // The same seed twice in one second: try the next name.
             } catch (IOException e) {
-                throw new RunStoreException("cannot make the run directory", path, e);
+                throw new RunStoreException("cannot create the run directory", path, e);
             }
         }
         throw new RunStoreException(

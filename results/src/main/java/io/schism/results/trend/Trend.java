@@ -1,5 +1,6 @@
 package io.schism.results.trend;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Verdict;
 import io.schism.results.RunInfo;
@@ -56,7 +57,8 @@ public record Trend(List<Point> points) {
     public String html() {
         List<String> groups =
                 points.stream().map(Point::group).distinct().sorted().toList();
-        return Page.withTrend("trend of " + points.size() + " runs", "trend", new Model(points.size(), groups), json());
+        return Page.withTrend(
+                "Trend of " + Amounts.count(points.size(), "run"), "trend", new Model(points.size(), groups), json());
     }
 
     record Model(int runs, List<String> groups) {

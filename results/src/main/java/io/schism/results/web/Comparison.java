@@ -27,7 +27,7 @@ final class Comparison {
     static String html(String leftId, RunDirectory left, String rightId, RunDirectory right) {
         List<Section> sections = new ArrayList<>();
         sections.add(section("Verdict", verdicts(left), verdicts(right)));
-        sections.add(section("Figures", figures(left), figures(right)));
+        sections.add(section("Metrics", figures(left), figures(right)));
         sections.add(section("Configuration", configuration(left), configuration(right)));
         sections.add(section("Versions", versions(left), versions(right)));
         Model model = new Model(leftId, rightId, sections);
@@ -63,7 +63,7 @@ final class Comparison {
     private static Map<String, Value> verdicts(RunDirectory run) {
         Map<String, Value> values = new LinkedHashMap<>();
         CheckResult result = run.readVerdict().orElse(null);
-        values.put("the run", result == null ? new Value("none", "none") : verdict(result));
+        values.put("overall", result == null ? new Value("none", "none") : verdict(result));
         if (result != null) {
             result.parts().forEach(part -> values.put(part.checker(), verdict(part)));
         }
@@ -88,14 +88,14 @@ final class Comparison {
             values.put("longest read unavailability", Value.millis(figures.longestRead()));
             values.put("longest write unavailability", Value.millis(figures.longestWrite()));
             values.put("longest unavailability", Value.millis(figures.longestGap()));
-            values.put("the same, no fault in force", Value.millis(figures.longestCalmGap()));
+            values.put("longest unavailability with no active fault", Value.millis(figures.longestCalmGap()));
             figures.families()
-                    .forEach((name, family) ->
-                            values.put("the same, during " + name, Value.millis(family.longestDowntime())));
+                    .forEach((name, family) -> values.put(
+                            "longest unavailability during " + name, Value.millis(family.longestDowntime())));
         });
         long begun =
                 run.readFaults().stream().filter(fault -> fault.begun() != null).count();
-        values.put("faults begun", new Value(Amounts.count(begun), (double) begun));
+        values.put("faults injected", new Value(Amounts.count(begun), (double) begun));
         return values;
     }
 

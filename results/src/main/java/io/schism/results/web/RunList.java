@@ -127,7 +127,7 @@ final class RunList {
                 info == null ? "?" : String.valueOf(info.seed()),
                 verdict == null ? "unknown" : verdict.word(),
                 glyph + " " + (verdict == null ? "none" : verdict.word()),
-                verdict != null ? run.reason() : running ? "running" : "no verdict: it goes on, or was killed",
+                verdict != null ? run.reason() : running ? "running" : "no verdict: still running, or killed",
                 Files.isRegularFile(run.directory().reportFile()));
     }
 

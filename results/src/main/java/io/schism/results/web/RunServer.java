@@ -89,7 +89,7 @@ public final class RunServer implements AutoCloseable {
                 return;
             }
             if (!METHODS.contains(exchange.getRequestMethod())) {
-                HttpReply.text(exchange, HttpReply.NOT_ALLOWED, "this server only reads");
+                HttpReply.text(exchange, HttpReply.NOT_ALLOWED, "this server is read-only; use GET or HEAD");
                 return;
             }
             Optional<RequestTarget> target = RequestTarget.of(exchange.getRequestURI());

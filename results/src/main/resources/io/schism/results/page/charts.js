@@ -3,11 +3,11 @@
   "use strict";
   const data = page.data.charts;
   const ROW = 15;
-  const ENDINGS = { ok: "ok", refused: "refused by the data", unserved: "not served", info: "unknown" };
+  const ENDINGS = { ok: "ok", refused: "precondition failed", unserved: "unavailable", info: "indeterminate" };
   const OUTCOMES = Object.keys(ENDINGS);
   const GLYPHS = { ok: "h0", refused: "m-3,0a3,3 0 1 0 6,0a3,3 0 1 0 -6,0", unserved: "m-3,-3l6,6m0,-6l-6,6", info: "m0,-4l4,7h-8z" };
 
-  /** The frame of a chart: an axis of time, the faults on lines of their own above it, shading below them. */
+  /** Draws a chart's frame: the time axis, one row per fault family above the plot, and the fault shading. */
   function frame(element, x, width, plotHeight) {
     const families = [...new Set(data.faults.map(fault => fault.family))];
     const top = families.length * ROW + 8, height = top + plotHeight + 26;
@@ -20,7 +20,7 @@
     data.faults.filter(fault => fault.start < last && (fault.stop < 0 || fault.stop > first)).forEach(fault => {
       const from = x(fault.start), to = fault.stop < 0 ? right : x(fault.stop);
       const words = fault.name + "\n" + page.moment(fault.start) + " to " + (fault.stop < 0 ? "the end, never healed" : page.moment(fault.stop))
-        + "\n" + (fault.proven ? fault.evidence : "no proof that it happened");
+        + "\n" + (fault.proven ? fault.evidence : "not verified");
       plot.append("rect").attr("class", "fault-band").attr("x", from).attr("y", top).attr("width", Math.max(1, to - from)).attr("height", plotHeight);
       plot.append("rect").attr("class", "fault-bar" + (fault.proven ? "" : " unproven")).attr("x", from)
         .attr("y", 4 + families.indexOf(fault.family) * ROW + 2).attr("width", Math.max(2, to - from)).attr("height", ROW - 4)
@@ -53,7 +53,7 @@
         .map(point => "M" + place(point).map(v => v.toFixed(1)) + GLYPHS[outcome]).join("");
       f.plot.append("path").attr("class", "points " + outcome).attr("d", path);
     }
-    // A stair for each stretch without a gap: a line through an outage would claim operations that were not there.
+    // Break the step line at gaps: a line through an outage would suggest operations that did not occur.
     ["p50", "p95", "p99"].forEach((name, i) => {
       const stairs = data.quantiles.map((q, at) => {
         const joined = at > 0 && data.quantiles[at - 1][0] === q[0] - 1;
@@ -78,7 +78,7 @@
     return f;
   }
 
-  /** The part that is shown in columns, each wide enough for some calls; sum counts what falls into one. */
+  /** Splits the visible range into columns that hold several calls each; sum totals the counts in a column. */
   function columns(x) {
     const [first, last] = x.domain().map(nanos => nanos / data.slice);
     const calls = d3.sum(OUTCOMES, outcome => d3.sum(data.rate[outcome].slice(first, last)));
@@ -106,7 +106,7 @@
           + OUTCOMES.map(outcome => column.sum(data.rate[outcome]) + " " + ENDINGS[outcome]).join(", "), event.clientX, event.clientY);
       }
     }).on("pointerleave", page.hide);
-    f.svg.attr("aria-label", "Operations a second over time, by outcome");
+    f.svg.attr("aria-label", "Operations per second over time, by outcome");
     return f;
   }
 
@@ -121,12 +121,12 @@
         f.plot.append("rect").attr("class", "cell " + kind).attr("x", from).attr("y", f.top + line * row + 3)
           .attr("width", Math.max(0.5, f.x(column.to) - from - 0.5)).attr("height", row - 6)
           .attr("opacity", kind === "some" ? 0.25 + 0.75 * answered / most : 0.8)
-          .on("pointermove", event => page.show(node.name + ", " + page.moment(column.from) + "\n" + answered + " answered, "
-            + other + " not", event.clientX, event.clientY))
+          .on("pointermove", event => page.show(node.name + ", " + page.moment(column.from) + "\n" + answered + " served, "
+            + other + " not served", event.clientX, event.clientY))
           .on("pointerleave", page.hide);
       }
     });
-    f.svg.attr("aria-label", "Answers by node over time");
+    f.svg.attr("aria-label", "Responses by node over time");
     return f;
   }
 

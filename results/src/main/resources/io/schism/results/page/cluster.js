@@ -1,12 +1,12 @@
-// Draws a cluster over time into each element that has data-cluster: a line for each node, with its roles, what was done to it, and the calls of
-// its clients. The data is what io.schism.results.cluster.Diagram describes.
+// Draws the cluster timeline into each data-cluster element: one row per node, with its roles, faults and client calls.
+// See io.schism.results.cluster.Diagram for the data format.
 (() => {
   "use strict";
   const data = page.data.cluster;
   const STRIP = 14, MARKED = 18, CALLS = 26, LEAST_CALL = 3, SLICE = 4, WORDS = 48, ROLE = 10, TERM = 14, GAP = 16, CHARACTER = 6.4, APART = 6;
   const [NONE, EVIDENCE, WRONG] = [0, 1, 2];
 
-  /** Puts things that have from and to into rows in which they do not overlap; what finds no room shares a row. Returns how many rows there are. */
+  /** Packs intervals into rows without overlap, sharing a row if none is free. Returns the number of rows. */
   function pack(things, most) {
     const ends = [];
     for (const thing of things) {
@@ -17,7 +17,7 @@
     return ends.length;
   }
 
-  /** The data as objects, once. */
+  /** The compact page data, decoded into objects once. */
   function read() {
     const nodes = data.nodes.map((node, i) => ({
       name: node.name,
@@ -54,7 +54,7 @@
 
   const period = thing => page.moment(thing.from) + " to " + (thing.to >= data.end ? "the end" : page.moment(thing.to));
 
-  /** Walls between neighbours that cannot reach each other; the arrows are what does not pass. */
+  /** Draws partitions between adjacent nodes; arrows show the direction of dropped messages. */
   function drawWalls(plot, nodes, x, [first, last]) {
     const shown = data.walls.filter(wall => wall.from < last && wall.to > first);
     for (const wall of shown) {
@@ -78,7 +78,7 @@
     }
   }
 
-  /** Bars for what was done to a node, with as much of the words as fits. */
+  /** Draws a node's faults as bars, with labels truncated to fit. */
   function drawStrips(plot, node, x, [first, last]) {
     for (const strip of node.strips.filter(strip => strip.from < last && strip.to > first)) {
       const from = Math.max(x(strip.from), x.range()[0]), to = Math.min(x(strip.to), x.range()[1]), y = node.strip + strip.row * STRIP;
@@ -109,7 +109,7 @@
         line(span.role, span.from, span.to);
       }
       const changed = !before || before.term !== span.term || before.role === "leader" || span.role === "leader";
-      const at = Math.max(left, x(span.from)), words = (span.role === "leader" ? "leads term " : "term ") + span.term;
+      const at = Math.max(left, x(span.from)), words = (span.role === "leader" ? "leader, term " : "term ") + span.term;
       if (changed && span.to > first && span.from < last && at + 2 >= free && at < right - 20) {
         const next = Math.min(right, x(span.to));
         if (span.role === "leader" || next - at > 24) {
@@ -127,7 +127,7 @@
     }
   }
 
-  /** How many calls the clients of a node made in each slice of the part that is shown; a slice is wide enough to be seen. */
+  /** Counts a node's client calls per slice of the visible range. Slices are wide enough to be visible. */
   function slices(node, x, [first, last]) {
     const interval = data.interval, [answered, unserved, info] = node.counts, slices = [];
     const step = interval * Math.max(1, Math.ceil(SLICE / (x(interval) - x(0))));
@@ -139,7 +139,7 @@
     return slices;
   }
 
-  /** Calls one by one where they can be told apart and all are here; elsewhere how many there were. */
+  /** Draws individual calls where all are available and distinguishable, and counts elsewhere. */
   function drawCalls(plot, nodes, x, [first, last]) {
     const counts = nodes.map(node => slices(node, x, [first, last]));
     const busiest = d3.max(counts, slices => d3.sum(slices, slice => slice.all));
@@ -148,7 +148,7 @@
     const counted = counts.flat().filter(slice => !inside(slice));
     const height = d3.scaleLinear([0, d3.max(counted, slice => slice.all) || 1], [0, CALLS]);
     const words = slice => slice.node.name + ", " + page.moment(slice.from) + " to " + page.moment(slice.to) + "\n" + slice.ok
-      + " answered, " + slice.unserved + " not served, " + slice.info + " unknown";
+      + " served, " + slice.unserved + " unavailable, " + slice.info + " indeterminate";
     const bars = (kind, top) => tip(plot.append("g").selectAll("rect").data(counted.filter(slice => slice[kind])).join("rect")
       .attr("class", "count " + kind).attr("x", slice => x(slice.from)).attr("width", slice => x(slice.to) - x(slice.from) - 0.5)
       .attr("y", slice => slice.node.call + CALLS - height(top(slice))).attr("height", slice => height(slice[kind])), words);
@@ -162,10 +162,10 @@
       .attr("width", call => Math.max(1.5, x(Math.min(call.to, last)) - x(Math.max(call.from, first)))), describe);
   }
 
-  const describe = call => call.words + "\n" + { ok: "took effect", refused: "refused by the data", unserved: "not served", info: "unknown" }[call.ending]
-    + ", client of " + call.node.name + "\n" + page.moment(call.from) + (call.open ? ", no answer" : " to " + page.moment(call.to));
+  const describe = call => call.words + "\n" + { ok: "ok", refused: "precondition failed", unserved: "unavailable", info: "indeterminate" }[call.ending]
+    + ", client of " + call.node.name + "\n" + page.moment(call.from) + (call.open ? ", no response" : " to " + page.moment(call.to));
 
-  /** Messages as arrows, as far as there is room: those of one link keep a distance, and lost ones come first. */
+  /** Draws messages as arrows, thinned out per link to fit. Lost messages take priority. */
   function drawMessages(plot, nodes, x, [first, last]) {
     const free = new Map(), shown = [];
     const inside = data.messages.filter(([from, to, sent, arrived]) => from >= 0 && to >= 0 && sent * 1e3 < last && Math.max(sent, arrived) * 1e3 > first);
@@ -191,7 +191,7 @@
         + (message.lost ? ", lost: " + message.lost : " to " + page.moment(message.arrived)) + "\n" + message.body);
   }
 
-  /** The calls of the contradiction, with their words where they have room; the wrong one comes first. */
+  /** Draws the calls of the violation, labelled where there is room. The offending call takes priority. */
   function drawContradiction(plot, node, x, [first, last]) {
     const [left, right] = x.range(), rows = [[], []];
     const free = (row, from, to) => rows[row].every(taken => to <= taken.from || from >= taken.to);
@@ -214,7 +214,7 @@
       g.append("text").attr("x", inner ? from + 4 : before ? from - 4 : to + 4).attr("y", y + MARKED - 7)
         .attr("text-anchor", before ? "end" : "start").attr("class", inner ? "inner" : null).text(words);
       if (!words) {
-        g.lower(); // it must not cover the words of others
+        g.lower(); // keep other labels visible
       }
     }
   }
@@ -222,7 +222,7 @@
   function draw(element, { nodes, height }, x, width) {
     const domain = x.domain(), [left, right] = x.range(), clip = "cluster-plot";
     const svg = d3.select(element).append("svg").attr("width", width).attr("height", height + 26).attr("role", "img")
-      .attr("aria-label", "The nodes over time: their roles, what was done to them, and the calls of their clients");
+      .attr("aria-label", "Cluster timeline: node roles, faults and client operations");
     svg.append("clipPath").attr("id", clip).append("rect").attr("x", left).attr("width", right - left).attr("height", height);
     svg.append("g").attr("class", "axis").attr("transform", "translate(0," + height + ")")
       .call(d3.axisBottom(x).ticks(width / 110).tickSize(-height).tickFormat(nanos => +(nanos / 1e9).toFixed(6) + " s"));

@@ -1,10 +1,10 @@
-// What the drawings share: the data of the page, a tooltip, words for durations, one axis of time.
+// Helpers shared by all charts: page data, the tooltip, duration formatting and the common time axis.
 const page = (() => {
   "use strict";
   const data = JSON.parse(document.getElementById("data").textContent);
   const tooltip = document.getElementById("tooltip");
 
-  /** Shows text beside a point of the window. Text only: what a tested system answered is never read as HTML. */
+  /** Shows the tooltip at a window position. Sets plain text, so a system's response is never parsed as HTML. */
   function show(text, x, y) {
     tooltip.textContent = text;
     tooltip.hidden = false;
@@ -17,7 +17,7 @@ const page = (() => {
     tooltip.hidden = true;
   }
 
-  /** Nanoseconds with three digits and a unit. */
+  /** Formats nanoseconds with three significant digits and a unit. */
   function duration(nanos) {
     if (nanos === 0) {
       return "0";
@@ -46,8 +46,8 @@ const page = (() => {
   }
 
   /**
-   * The axis of time that all charts share, in nanoseconds since the start of the run: zoom one and all follow, point at one and
-   * a line shows the same moment in all.
+   * The time axis shared by all charts, in nanoseconds since the start of the run.
+   * Zooming or hovering over one chart applies to all of them.
    */
   const axis = (() => {
     const { end, marks } = data.axis || { end: 1, marks: [] };
@@ -55,7 +55,7 @@ const page = (() => {
     const whole = [0, LONGEST], changed = [], moved = [];
     let domain = whole, scheduled = false;
 
-    /** Shows this part of the run; what lies outside the run is cut off. */
+    /** Sets the visible range, clamped to the run. */
     function set([from, to]) {
       const length = Math.max(SHORTEST, Math.min(to - from, LONGEST));
       const start = Math.max(0, Math.min(from, LONGEST - length));
@@ -69,7 +69,7 @@ const page = (() => {
       }
     }
 
-    /** Shows less (factor below 1) or more time around a moment, which stays where it is. */
+    /** Zooms in (factor below 1) or out around a fixed point in time. */
     function zoom(factor, around) {
       set([around - (around - domain[0]) * factor, around + (domain[1] - around) * factor]);
     }
@@ -79,7 +79,7 @@ const page = (() => {
     }
 
     /**
-     * Keeps a chart on the axis: draws it again when the axis or the width changes, marks the contradictions, shows the common
+     * Binds a chart to the axis: redraws it when the range or width changes, marks violations, shows the shared
      * cross-hair, zooms by drag, wheel and keys. draw(x, width) fills the empty element; it returns the svg and the top and bottom
      * of the plot in it.
      */
@@ -133,7 +133,7 @@ const page = (() => {
       });
       element.addEventListener("pointerleave", () => cursor(null));
       element.addEventListener("dblclick", () => set(whole));
-      // The wheel alone scrolls the page; with Ctrl it would enlarge it, and so does a pinch.
+      // The wheel alone scrolls the page. Ctrl+wheel and pinch zoom the chart instead of the page.
       element.addEventListener("wheel", event => {
         if (event.ctrlKey || event.metaKey) {
           event.preventDefault();
@@ -157,13 +157,13 @@ const page = (() => {
       });
     }
 
-    /** While a part is shown, a bar at the edge of the window says which, and leads back. */
+    /** Shows a toolbar with the visible range and zoom controls while zoomed in. */
     const bar = document.createElement("div"), shown = document.createElement("span");
     bar.id = "zoom";
     bar.hidden = true;
     bar.append(shown);
     const middle = () => (domain[0] + domain[1]) / 2;
-    for (const [text, label, act] of [["−", "show more", () => zoom(2, middle())], ["+", "show less", () => zoom(0.5, middle())],
+    for (const [text, label, act] of [["−", "zoom out", () => zoom(2, middle())], ["+", "zoom in", () => zoom(0.5, middle())],
       ["whole run", "show the whole run", () => set(whole)]]) {
       const button = document.createElement("button");
       button.type = "button";
@@ -188,14 +188,14 @@ const page = (() => {
     };
   })();
 
-  // A browser breaks lines after a hyphen, and nobody wants an option cut in two.
+  // Browsers break lines after a hyphen, which would split command-line options.
   document.querySelectorAll("pre.command").forEach(command => command.replaceChildren(...command.textContent.split(" ").flatMap(word => {
     const span = document.createElement("span");
     span.textContent = word;
     return [span, " "];
   })));
 
-  // On paper a wide drawing is cut off, and the tables behind the summaries hold what is missing.
+  // Printing clips wide diagrams, so expand the tables that hold the same data.
   addEventListener("beforeprint", () => document.querySelectorAll("details").forEach(details => { details.open = true; }));
   document.addEventListener("keydown", event => event.key === "Escape" && hide());
   document.addEventListener("scroll", hide, { passive: true, capture: true });

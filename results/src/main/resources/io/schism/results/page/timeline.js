@@ -2,7 +2,7 @@
 (() => {
   "use strict";
   const LANE = 34, ORDERED_LANE = 52, BAR = 22, TOP = 26, CHARACTER = 6.8, NARROWEST = 640, WORDS = 240;
-  const OUTCOMES = { ok: "took effect", refused: "fail: refused by the data", unserved: "fail: no node served it", info: "unknown: may take effect at any later moment, or never" };
+  const OUTCOMES = { ok: "ok", refused: "fail: precondition failed", unserved: "fail: unavailable", info: "indeterminate: may take effect at any later time, or never" };
 
   function describe(bar, timed) {
     const lines = [bar.label, bar.where, OUTCOMES[bar.outcome] + (bar.error ? " (" + bar.error + ")" : "")];
@@ -14,7 +14,7 @@
     return lines.join("\n");
   }
 
-  /** Two scales: in "order" each event takes the same room, so a short call is readable beside a long one. */
+  /** Builds the x scale. "order" spaces events evenly, so a short call is readable next to a long one. */
   function scales(timeline, scale, width, zoom) {
     const bars = timeline.bars;
     if (scale === "order" || !timeline.timed) {
@@ -65,7 +65,7 @@
     }
   }
 
-  /** The label inside the bar when there is room, else behind it up to the next bar, else what fits. */
+  /** Places the label inside the bar if it fits, otherwise after the bar, truncated if necessary. */
   function place(bar, from, to, next) {
     const room = to - from - 8, needed = bar.label.length * CHARACTER;
     if (needed <= room || to - from > 120) {
@@ -80,7 +80,7 @@
     return text.length <= most ? text : most < 2 ? "" : text.slice(0, most - 1) + "…";
   }
 
-  /** One possible order: a moment for each call inside its bar, one after the other, and the state that follows. */
+  /** Draws one partial linearization: a linearization point in each bar, and the resulting state. */
   function drawOrder(svg, timeline, s, lane, path) {
     const steps = [];
     let x = 0;
@@ -98,7 +98,7 @@
       svg.append("text").attr("class", "order-text").attr("x", step.x + 7).attr("y", step.y + 21).text(step.words);
     });
     if (failing) {
-      const words = "✗ does not fit the state " + path[path.length - 1].state;
+      const words = "✗ inconsistent with state " + path[path.length - 1].state;
       const right = s.begin(failing) + words.length * CHARACTER > s.total;
       svg.append("text").attr("class", "failing-text").attr("x", right ? s.total - 6 : s.begin(failing) + 2)
         .attr("text-anchor", right ? "end" : "start").attr("y", TOP + failing.lane * lane + 6 + BAR + 13).text(words);
@@ -189,7 +189,7 @@
     tools.append(element);
   }
 
-  /** To the scale of time where calls can be seen in it; a millisecond in half a minute cannot. */
+  /** Uses the time scale only if calls are visible on it; a 1 ms call in a 30 s range is not. */
   function bestScale(timeline, asked) {
     const lengths = timeline.bars.filter(bar => bar.stop >= 0).map(bar => bar.stop - bar.start);
     const span = d3.max(timeline.bars, bar => Math.max(bar.start, bar.stop)) - d3.min(timeline.bars, bar => bar.start);
@@ -225,7 +225,7 @@
     };
     if (timeline.timed) {
       choices.order = button(tools, "by order", "space events evenly", () => choose("order"));
-      choices.time = button(tools, "by time", "draw to the scale of time", () => choose("time"));
+      choices.time = button(tools, "by time", "space events by time", () => choose("time"));
       choices[state.scale].setAttribute("aria-pressed", "true");
     }
     button(tools, "−", "narrower", () => { state.zoom = Math.max(0.25, state.zoom / 1.6); redraw(); });
@@ -238,19 +238,19 @@
         next.textContent = words();
         redraw();
       });
-      span(tools, "order", "●─● order of effect");
+      span(tools, "order", "●─● linearization order");
     }
-    span(tools, "ok", "■ took effect");
-    span(tools, "refused", "■ did not (struck through)");
-    span(tools, "info", "■┄ unknown");
+    span(tools, "ok", "■ ok");
+    span(tools, "refused", "■ failed (struck through)");
+    span(tools, "info", "■┄ indeterminate");
     if (timeline.bars.some(bar => bar.marked)) {
       span(tools, "marked", "□ evidence");
     }
     if (timeline.orders.failing >= 0) {
-      span(tools, "failing", "■ cannot be explained");
+      span(tools, "failing", "■ violation");
     }
     if (timeline.faults.length) {
-      span(tools, "fault", "▒ fault in force");
+      span(tools, "fault", "▒ active fault");
     }
     page.responsive(element, now => { width = now; redraw(); });
   }

@@ -1,11 +1,11 @@
-// Draws each element that has data-group: a chart for each figure, a mark for each run.
+// Draws each element that has data-group: a chart for each metric, a mark for each run.
 (() => {
   "use strict";
   const LEFT = 84, RIGHT = 18, HEIGHT = 130;
   const SIGNS = { valid: "●", invalid: "✗", unknown: "?" };
   const verdict = run => run.verdict || "unknown";
 
-  /** The figures worth a chart: those that at least two runs have. */
+  /** Returns the metrics that at least two runs have. */
   function figures(runs) {
     const families = [...new Set(runs.flatMap(run => Object.keys(run.downtimeMs)))].sort();
     return [
@@ -24,7 +24,7 @@
     return figure.name + ": " + figure.text(figure.value(run)) + "\n" + verdict(run) + ", seed " + run.seed + "\n" + run.started + "\n" + run.id;
   }
 
-  /** Where signs lie over each other, an invalid run must be seen: it is drawn last. */
+  /** Draws invalid runs last, so they stay visible where marks overlap. */
   const onTop = runs => d3.sort(runs, run => ["valid", "unknown", "invalid"].indexOf(verdict(run)));
 
   function draw(element, runs, figure, width) {
@@ -49,13 +49,13 @@
     svg.append("text").attr("class", "quiet").attr("x", width - RIGHT).attr("y", HEIGHT + 20).attr("text-anchor", "end").text(last);
   }
 
-  /** A row of signs, so that runs without any figure are seen too. */
+  /** Draws a row of verdict marks, so runs without metrics are visible too. */
   function strip(element, runs, width) {
     const svg = d3.select(element).append("svg").attr("width", width).attr("height", 28).attr("role", "img").attr("aria-label", "Verdicts");
     const x = d3.scalePoint(runs.map(run => run.id), [LEFT, width - RIGHT]).padding(0.5);
     svg.append("text").attr("class", "quiet").attr("x", LEFT - 10).attr("y", 18).attr("text-anchor", "end").text("verdict");
     onTop(runs).forEach(run => {
-      const words = verdict(run) + (run.verdict ? "" : ": it has no verdict") + ", seed " + run.seed + "\n" + run.started + "\n" + run.id;
+      const words = verdict(run) + (run.verdict ? "" : " (no verdict)") + ", seed " + run.seed + "\n" + run.started + "\n" + run.id;
       svg.append("a").attr("href", "/runs/" + run.id + "/report.html").attr("aria-label", words)
         .append("text").attr("class", "trend-mark outcome-" + verdict(run)).attr("x", x(run.id)).attr("y", 19)
         .attr("text-anchor", "middle").text(SIGNS[verdict(run)])

@@ -41,8 +41,8 @@ class CauseTest {
         call(2, 22.1, 22.3, "read", 3L);
 
         assertThat(cause("nonlinearizable", STALE, Map.of("read", "linearizable")))
-                .isEqualTo("n3 was cut off at 18.4 s, n1 led term 3 from 19.7 s,"
-                        + " n3 still answered reads as leader of term 2 until 22.3 s.");
+                .isEqualTo("n3 was partitioned at 18.4 s, n1 led term 3 from 19.7 s,"
+                        + " n3 still served reads as leader of term 2 until 22.3 s.");
     }
 
     @Test
@@ -53,7 +53,7 @@ class CauseTest {
 
         assertThat(cause("nonlinearizable", STALE, Map.of()))
                 .isEqualTo("n3 was paused from 18.4 s to 21.0 s, n1 led term 3 from 19.7 s,"
-                        + " n3 answered the read as leader of term 2 at 21.5 s.");
+                        + " n3 served the read as leader of term 2 at 21.5 s.");
     }
 
     @Test
@@ -86,10 +86,11 @@ class CauseTest {
 
         assertThat(cause("nonlinearizable", STALE, Map.of("read", "default")))
                 .isEqualTo("n1 led term 3 from 19.7 s,"
-                        + " n2 answered the read at 21.5 s with what n3 told it as leader of term 2.");
+                        + " n2 served the read at 21.5 s with the response from n3, the leader of term 2.");
         assertThat(cause("nonlinearizable", STALE, Map.of("read", "linearizable")))
-                .isEqualTo("n1 led term 3 from 19.7 s,"
-                        + " n2 answered the read at 21.5 s after asking n3, which still believed that it led term 2.");
+                .isEqualTo(
+                        "n1 led term 3 from 19.7 s,"
+                                + " n2 served the read at 21.5 s after consulting n3, which still believed that it led term 2.");
     }
 
     @Test
@@ -99,7 +100,7 @@ class CauseTest {
 
         assertThat(cause("nonlinearizable", STALE, Map.of()))
                 .isEqualTo(
-                        "n1 led term 3 from 19.7 s, n3 still believed that it led term 2 when it was asked at 21.0 s.");
+                        "n1 led term 3 from 19.7 s, n3 still believed that it led term 2 when the read was sent at 21.0 s.");
     }
 
     @Test
@@ -110,7 +111,7 @@ class CauseTest {
         Map<String, @Nullable Object> cycle = Map.of("steps", List.of("rw", "realtime"));
 
         assertThat(cause("G-single-item-realtime", cycle, Map.of()))
-                .isEqualTo("n1 led term 3 from 19.7 s, n3 answered the read as leader of term 2 at 21.5 s.");
+                .isEqualTo("n1 led term 3 from 19.7 s, n3 served the read as leader of term 2 at 21.5 s.");
         assertThat(cause("G-single", Map.of("steps", List.of("rw", "wr")), Map.of()))
                 .isEmpty();
     }
@@ -163,8 +164,8 @@ class CauseTest {
         staleReadOn(2);
 
         assertThat(cause("nonlinearizable", STALE, Map.of("read", "serializable")))
-                .isEqualTo("n3 was cut off at 18.4 s and then answered the read at 21.5 s from its own copy, which was"
-                        + " out of date: serializable reads ask no other node.");
+                .isEqualTo("n3 was partitioned at 18.4 s and then served the read at 21.5 s from stale local"
+                        + " state: serializable reads do not consult a quorum.");
         assertThat(cause("nonlinearizable", STALE, Map.of("read", "linearizable")))
                 .isEmpty();
     }
@@ -187,8 +188,8 @@ class CauseTest {
 
         faults.add(powerFailure(Map.of("n1", 7L, "n2", 8L, "n3", 9L)));
         assertThat(cause("members-disagree", Map.of("revision", 49L), Map.of()))
-                .isEqualTo("n1, n2 and n3 lost power at 20.8 s and lost their unsynced writes; position 49, reported at"
-                        + " 20.5 s, was another change at 21.5 s.");
+                .isEqualTo("n1, n2 and n3 lost power at 20.8 s and lost their unsynced writes; revision 49, observed at"
+                        + " 20.5 s, held a different change at 21.5 s.");
     }
 
     @Test
@@ -209,8 +210,8 @@ class CauseTest {
 
         assertThat(cause("stale-token-accepted", Map.of(), Map.of()))
                 .isEqualTo(
-                        "Process 0 got the lock at 1.1 s and then did nothing until 4.6 s; meanwhile, at 3.3 s, process 1"
-                                + " got it, and process 0 continued as if it still had it.");
+                        "Process 0 acquired the lock at 1.1 s and then stalled until 4.6 s; meanwhile, at 3.3 s, process 1"
+                                + " acquired it, and process 0 continued as if it still held it.");
     }
 
     @Test
@@ -222,8 +223,8 @@ class CauseTest {
         operations.add(operation(0, 3.7, Type.FAIL, "release", null));
 
         assertThat(cause("held-by-two", Map.of(), Map.of()))
-                .isEqualTo("Process 0 got the lock at 1.1 s, but had lost it when it released it at 3.6 s;"
-                        + " process 1 had got it at 3.3 s.");
+                .isEqualTo("Process 0 acquired the lock at 1.1 s, but had lost it when it released it at 3.6 s;"
+                        + " process 1 had acquired it at 3.3 s.");
     }
 
     @Test
@@ -243,8 +244,8 @@ class CauseTest {
         renewedAndGone();
 
         assertThat(cause("died-early", Map.of(), Map.of()))
-                .isEqualTo("n3 led term 2 and was cut off from 5.0 s to 9.0 s, n1 led term 3 from 6.5 s."
-                        + " Leases that were renewed at 11.5 s were gone 1000 ms later, after n3 had come back.");
+                .isEqualTo("n3 led term 2 and was partitioned from 5.0 s to 9.0 s, n1 led term 3 from 6.5 s."
+                        + " Leases that were renewed at 11.5 s expired 1000 ms later, after n3 had rejoined.");
     }
 
     @Test
@@ -278,7 +279,7 @@ class CauseTest {
         renewedAndGone();
 
         assertThat(cause("died-early", Map.of(), Map.of()))
-                .startsWith("n3 led term 2 and waited for its disk from 7.0 s to 12.0 s");
+                .startsWith("n3 led term 2 and was blocked on fsync from 7.0 s to 12.0 s");
     }
 
     @Test
@@ -316,7 +317,7 @@ class CauseTest {
         call(1, 12, 12.5, "changes", Map.of("at", 8L));
 
         assertThat(cause("lease-ended-early", Map.of(), Map.of()))
-                .contains("was paused", "renewed at 11.5 s were gone 1000 ms later");
+                .contains("was paused", "renewed at 11.5 s expired 1000 ms later");
     }
 
     @Test

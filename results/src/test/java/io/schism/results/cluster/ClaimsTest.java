@@ -47,14 +47,14 @@ class ClaimsTest {
 
     static {
         claim(
-                "(n\\d) was cut off(?: from (.*))? at " + AT,
+                "(n\\d) was partitioned(?: from (.*))? at " + AT,
                 (run, said) -> begun(run, time(said, 3))
                         .anyMatch(fault -> others(said.group(1))
                                 .allMatch(other ->
                                         (said.group(2) != null && !said.group(2).contains(other))
                                                 || fault.cut().contains(new Link(other, said.group(1))))));
         claim(
-                "(n\\d) was (paused|cut off) from " + AT + " to " + AT,
+                "(n\\d) was (paused|partitioned) from " + AT + " to " + AT,
                 (run, said) -> begun(run, time(said, 3))
                         .anyMatch(fault -> Objects.equals(fault.healed(), time(said, 4))
                                 && (said.group(2).equals("paused")
@@ -71,17 +71,17 @@ class ClaimsTest {
                 "(n\\d) led term (\\d+) from " + AT,
                 (run, said) -> leads(run, said, 1, 2, time(said, 3)) && !leads(run, said, 1, 2, time(said, 3) - 1));
         claim(
-                "(n\\d) still believed that it led term (\\d+) when it was asked at " + AT,
+                "(n\\d) still believed that it led term (\\d+) when the read was sent at " + AT,
                 (run, said) -> leads(run, said, 1, 2, time(said, 3) - 1)
                         && replaced(run, said, 2, time(said, 3))
                         && reads(run, said.group(1)).anyMatch(read -> read[0].time() == time(said, 3)));
         claim(
-                "(n\\d) answered the read as leader of term (\\d+) at " + AT,
+                "(n\\d) served the read as leader of term (\\d+) at " + AT,
                 (run, said) -> leads(run, said, 1, 2, time(said, 3) - 1)
                         && replaced(run, said, 2, time(said, 3))
                         && answered(run, said, 1, 3));
         claim(
-                "(n\\d) still answered reads as leader of term (\\d+) until " + AT,
+                "(n\\d) still served reads as leader of term (\\d+) until " + AT,
                 (run, said) -> leads(run, said, 1, 2, time(said, 3) - 1)
                         && replaced(run, said, 2, time(said, 3))
                         && answered(run, said, 1, 3)
@@ -94,8 +94,8 @@ class ClaimsTest {
                                 .noneMatch(read ->
                                         read[1].time() > time(said, 3) && leads(run, said, 1, 2, read[1].time())));
         claim(
-                "(n\\d) answered the read at " + AT
-                        + " (?:with what (n\\d) told it as leader of term (\\d+)|after asking (n\\d), which still believed that it led term (\\d+))",
+                "(n\\d) served the read at " + AT
+                        + " (?:with the response from (n\\d), the leader of term (\\d+)|after consulting (n\\d), which still believed that it led term (\\d+))",
                 (run, said) -> {
                     int leader = said.group(3) == null ? 5 : 3;
                     return answered(run, said, 1, 2)
@@ -103,8 +103,7 @@ class ClaimsTest {
                             && replaced(run, said, leader + 1, time(said, 2));
                 });
         claim(
-                "(n\\d) answered the read at " + AT
-                        + " from its own copy, which was out of date: (\\S+) reads ask no other node",
+                "(n\\d) served the read at " + AT + " from stale local state: (\\S+) reads do not consult a quorum",
                 (run, said) -> answered(run, said, 1, 2)
                         && said.group(3).equals(run.info().versions().get("read")));
         claim(
@@ -146,7 +145,7 @@ class ClaimsTest {
                             each.sentence().replaceFirst("\\.$", "").split("; |, (?=n\\d (?!and))| and then(?= )")) {
                         demand(
                                 run,
-                                clause.strip().startsWith("answered")
+                                clause.strip().startsWith("served")
                                         ? each.sentence().substring(0, 2) + clause
                                         : clause);
                     }
@@ -161,7 +160,7 @@ class ClaimsTest {
         Map.Entry<Pattern, BiPredicate<RunRecord, Matcher>> claim = CLAIMS.entrySet().stream()
                 .filter(each -> each.getKey().matcher(clause).matches())
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("nothing says whether this is true: " + clause));
+                .orElseThrow(() -> new AssertionError("no rule verifies this clause: " + clause));
         Matcher said = claim.getKey().matcher(clause);
         assertThat(said.matches() && claim.getValue().test(run, said))
                 .as(

@@ -37,7 +37,7 @@ class ComparisonsTest {
                 .singleElement()
                 .asString()
                 .startsWith("register on ratis, local: throughput fell from ")
-                .contains("in 5 earlier nights it was ");
+                .contains("in 5 earlier campaigns it ranged from ");
     }
 
     @Test

@@ -59,7 +59,7 @@ class NightReportTest {
         assertThat(report().reason()).startsWith("1 kind of failure in 3 runs");
         assertThat(report().html())
                 .contains("register, versioned-register on etcd, local: nonlinearizable")
-                .contains("2 of 2 runs with register or versioned-register there");
+                .contains("2 of 2 runs with register or versioned-register on this target");
     }
 
     @Test
@@ -69,7 +69,7 @@ class NightReportTest {
         add("store", Verdict.INVALID, STALE, "kill@one");
 
         assertThat(report().reason()).contains("0 new tonight");
-        assertThat(report().html()).contains("first seen in the night of 2026-12-14");
+        assertThat(report().html()).contains("first seen in the campaign of 2026-12-14");
     }
 
     @Test
@@ -113,7 +113,7 @@ class NightReportTest {
         add("register", null, "", "kill@one");
 
         assertThat(report().verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report().reason()).contains("1 run could not be decided");
+        assertThat(report().reason()).contains("1 run inconclusive");
         assertThat(NightFiles.junit(report())).contains("errors=\"1\"");
     }
 
@@ -168,8 +168,8 @@ class NightReportTest {
 
         NightReport accepting = report(Optional.empty(), "old-reads");
         assertThat(accepting.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(accepting.reason()).isEqualTo("nothing but accepted known bugs (old-reads) showed in 2 runs");
-        assertThat(NightFiles.junit(accepting)).contains("failures=\"0\"", "Only the known bug old-reads showed");
+        assertThat(accepting.reason()).isEqualTo("only accepted known bugs (old-reads) occurred in 2 runs");
+        assertThat(NightFiles.junit(accepting)).contains("failures=\"0\"", "Only the known bug old-reads occurred");
     }
 
     @Test
@@ -210,8 +210,8 @@ class NightReportTest {
         NightReport report = report(Optional.of("the night was stopped"));
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).isEqualTo("the night was stopped; nothing broke in 1 run");
-        assertThat(NightFiles.junit(report)).contains("errors=\"1\"", "the whole night");
+        assertThat(report.reason()).isEqualTo("the night was stopped; no failures in 1 run");
+        assertThat(NightFiles.junit(report)).contains("errors=\"1\"", "campaign completed");
     }
 
     @Test
@@ -220,7 +220,7 @@ class NightReportTest {
 
         assertThat(report().html())
                 .contains("<span class=\"chip valid\">found</span>")
-                .contains("its stale reads were found, as they must be")
+                .contains("its stale reads were detected, as expected")
                 .doesNotContain("chip invalid");
     }
 

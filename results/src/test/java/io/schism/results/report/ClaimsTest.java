@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The first sentences of a report are true of the whole history. */
 class ClaimsTest {
     private static final Pattern EXTENT =
-            Pattern.compile("The system broke a promise in (\\d+) of (\\d+) keys, first at (\\S+ s)\\.");
+            Pattern.compile("The system violated a guarantee in (\\d+) of (\\d+) keys, first at (\\S+ s)\\.");
     private static final Pattern LOAD =
             Pattern.compile("([\\d,]+) operations against 5 nodes of ratis \\(local\\) in .*:"
                     + " ([\\d,]+) ok \\(.*?\\), [\\d,]+ failed(?: \\((?:([\\d,]+) precondition)?(?:, )?(?:([\\d,]+) unavailable)?\\))?"

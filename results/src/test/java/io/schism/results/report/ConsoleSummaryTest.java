@@ -23,7 +23,7 @@ class ConsoleSummaryTest {
         assertThat(text)
                 .startsWith("INVALID  register on ratis, local, seed 42\n")
                 .contains("\n        Stale read: read ")
-                .containsPattern("\n        ✗ process \\d+ at n\\d +\\d+\\.\\d+ s +\\d+\\.\\d+ s  key \\S+: read → ")
+                .containsPattern("\n        ✗ process \\d+ on n\\d +\\d+\\.\\d+ s +\\d+\\.\\d+ s  key \\S+: read → ")
                 .contains("\nreport  runs/register/x y/report.html\n")
                 .endsWith("./schism test --system ratis --set read=default --seed 42\n")
                 .doesNotContain("\u001b");
@@ -57,7 +57,7 @@ class ConsoleSummaryTest {
         String text = ConsoleSummary.of(SampleRuns.valid(900), "r", false).replaceAll("\\s+", " ");
 
         assertThat(text)
-                .contains("Fault 4 (partition n3 | rest) is not proven, so it counts as not happened")
+                .contains("Fault 4 (partition n3 | rest) was not verified, so it does not count")
                 .contains("Fault 5 (kill n1) had a problem: n1 did not come back in 10 s.")
                 .contains("n1 did not stop within 5 s");
     }

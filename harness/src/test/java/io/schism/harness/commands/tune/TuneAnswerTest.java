@@ -80,7 +80,7 @@ class TuneAnswerTest {
                 "20 ms/200 ms is out: the cluster broke its promise there: read 3 on key 1 cannot be explained.";
 
         assertThat(answer("etcd").text()).contains(broken, "<- OUT");
-        assertThat(answer("etcd").page()).contains(broken, ">out</strong>");
+        assertThat(answer("etcd").page()).contains(broken, ">rejected</strong>");
     }
 
     @Test
