@@ -8,23 +8,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One fault of a run, from plan to healing. Times are in nanoseconds since the start of the run. Immutable.
+ * One fault of a run, from planning to healing. Times are in nanoseconds since the start of the run. Immutable.
  *
- * @param id number of the fault in its run
- * @param fault its family: {@code partition}, {@code kill}, {@code pause}, {@code clock}, …
- * @param variant its variant: {@code halves}, {@code one}; empty when the family has only one
- * @param name what it does to whom: {@code partition n1,n2 | n3,n4,n5}
- * @param targets the nodes hit
- * @param planned when it was planned to begin, or null when unknown
- * @param begun when it took effect, or null when it never did
- * @param healed when its effect ended, or null when it never did
- * @param happened whether a measurement proves the effect; null when nothing was measured
- * @param evidence the measurement in words; empty when nothing was measured
- * @param problem what went wrong with injecting, proving or healing it; empty when nothing did
- * @param injectionMillis how long injecting took, in milliseconds, or null when unknown
- * @param down the nodes that did nothing while it was in force; empty for runs of older versions
- * @param cut the links on which nothing passed meanwhile; empty for runs of older versions
- * @param measures what was measured to verify it, by the ids that the fault defines
+ * @param id the fault's number within its run
+ * @param fault the family: {@code partition}, {@code kill}, {@code pause}, {@code clock}, …
+ * @param variant the variant, such as {@code halves}; empty if the family has only one
+ * @param name the fault and its targets: {@code partition n1,n2 | n3,n4,n5}
+ * @param targets the affected nodes
+ * @param planned the planned start time, or null if unknown
+ * @param begun the time it took effect, or null if it was never injected
+ * @param healed the time it was healed, or null if it never was
+ * @param happened whether a measurement verified the effect; null if nothing was measured
+ * @param evidence a description of that measurement; empty if nothing was measured
+ * @param problem any error from injecting, verifying or healing the fault; otherwise empty
+ * @param injectionMillis the duration of the injection in milliseconds, or null if unknown
+ * @param down the nodes that were down while the fault was active; empty in runs of older versions
+ * @param cut the links that were blocked while the fault was active; empty in runs of older versions
+ * @param measures the verification measurements, keyed by ids that the fault defines
  */
 public record FaultWindow(
         long id,
@@ -83,7 +83,7 @@ public record FaultWindow(
                 Map.of());
     }
 
-    /** True when a measurement proves that it happened. A fault without proof counts as not happened. */
+    /** Returns whether a measurement verified the fault. An unverified fault does not count. */
     public boolean proven() {
         return Boolean.TRUE.equals(happened);
     }

@@ -4,11 +4,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node took a role in a term. Times are in nanoseconds since the start of the run. Immutable.
+ * A node's transition to a role in a term. Times are in nanoseconds since the start of the run. Immutable.
  *
- * @param since the last moment at which it is known not to have happened yet; equals {@code time} when the moment itself is known
- * @param time when it had happened
- * @param role the role, or null when the node says nothing of it
+ * @param since the earliest time at which the change may have happened; equals {@code time} if that is exact
+ * @param time the time by which the change had happened
+ * @param role the new role, or null if the node did not report one
  */
 public record RoleChange(
         String node, long since, long time, @Nullable Role role, long term) {
@@ -16,7 +16,7 @@ public record RoleChange(
         Objects.requireNonNull(node, "node");
     }
 
-    /** What a node of a Raft cluster is in a term. */
+    /** The role of a Raft node. */
     public enum Role {
         LEADER,
         FOLLOWER,

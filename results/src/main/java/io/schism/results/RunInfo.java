@@ -10,19 +10,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a run was started: the content of {@code run.json}. Immutable.
+ * The parameters of a run, as stored in {@code run.json}. Immutable.
  *
- * @param workload name of the workload: {@code register}
- * @param system what was tested: {@code ratis}, {@code etcd}
- * @param environment where it ran: {@code local}, {@code docker}
- * @param nodes names of the nodes, in the order in which processes are spread over them
- * @param concurrency number of client threads; thread {@code i} talks to node {@code i mod nodes}; 0 when unknown
- * @param seed the seed of everything random in the run
- * @param started when it started, by the wall clock; the epoch when {@code run.json} does not tell
- * @param ended when it ended, or null while it runs or when it crashed
- * @param commandLine the command that repeats the run, word by word
- * @param configuration all settings, in a stable order, as JSON values
- * @param versions versions of everything involved, by name, in a stable order
+ * @param workload the workload name, such as {@code register}
+ * @param system the system under test, such as {@code ratis} or {@code etcd}
+ * @param environment the environment, such as {@code local} or {@code docker}
+ * @param nodes the node names, in the order in which processes are assigned to them
+ * @param concurrency the number of client threads, or 0 if unknown; thread {@code i} uses node {@code i mod nodes}
+ * @param seed the seed of all randomness in the run
+ * @param started the wall-clock start time; the epoch if {@code run.json} lacks it
+ * @param ended the end time, or null if the run is in progress or crashed
+ * @param commandLine the command that repeats the run, split into arguments
+ * @param configuration all settings as JSON values, in a stable order
+ * @param versions the version of each component by name, in a stable order
  */
 public record RunInfo(
         String workload,
@@ -70,7 +70,7 @@ public record RunInfo(
         return current;
     }
 
-    /** The same run, ended at this time. */
+    /** Returns a copy with the given end time. */
     public RunInfo endedAt(Instant end) {
         return new RunInfo(
                 workload,
@@ -86,7 +86,7 @@ public record RunInfo(
                 versions);
     }
 
-    /** What {@code --set} had set. */
+    /** Returns the settings passed with {@code --set}. */
     public Map<String, String> settings() {
         Map<String, String> settings = new LinkedHashMap<>();
         if (configuration.get("set") instanceof Map<?, ?> set) {
@@ -95,7 +95,10 @@ public record RunInfo(
         return settings;
     }
 
-    /** Whether each client talks to one node, so that it is known who answered. The clients of jetcd take all members in turn. */
+    /**
+     * Returns whether each client is pinned to one node, so that responses can be attributed to nodes. jetcd clients
+     * are not: they use all members round-robin.
+     */
     public boolean knowsNodes() {
         return concurrency > 0
                 && !nodes.isEmpty()
@@ -103,7 +106,7 @@ public record RunInfo(
                         && String.valueOf(set.get("client")).startsWith("jetcd"));
     }
 
-    /** The node that a process talks to; an empty string when unknown. */
+    /** Returns the node that a process is pinned to, or an empty string if unknown. */
     public String nodeOf(int process) {
         if (process < 0 || !knowsNodes()) {
             return "";

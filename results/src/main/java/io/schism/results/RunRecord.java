@@ -8,15 +8,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything known about one run: the input of all reports. Immutable.
+ * All recorded data of one run; the input of every report. Immutable.
  *
- * @param info how it was started
- * @param history the recorded operations; may end early after a crash
- * @param faults the faults, in order of their numbers
- * @param result what the checkers said, or null when nothing was checked
- * @param notes findings beside the verdict, one sentence each, such as a failed teardown
- * @param roles who took which role when, in order of time; empty when nobody knows
- * @param traffic what the nodes said to each other
+ * @param info the run's parameters
+ * @param history the recorded operations; may be truncated after a crash
+ * @param faults the faults, ordered by id
+ * @param result the checkers' result, or null if the run was not checked
+ * @param notes remarks that do not affect the verdict, such as a failed teardown; one sentence each
+ * @param roles the role changes in chronological order; empty if unknown
+ * @param traffic the messages between nodes
  */
 public record RunRecord(
         RunInfo info,
@@ -33,7 +33,7 @@ public record RunRecord(
         roles = List.copyOf(roles);
     }
 
-    /** A run whose messages nobody has recorded. */
+    /** Creates a record without messages between nodes. */
     public RunRecord(
             RunInfo info,
             History history,

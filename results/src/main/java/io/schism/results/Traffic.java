@@ -3,13 +3,13 @@ package io.schism.results;
 import java.util.List;
 
 /**
- * Messages between nodes, where the harness carries them. Immutable.
+ * Messages between nodes, for systems whose messages the harness routes. Immutable.
  *
- * @param all how many there were in the run
- * @param messages those nearest to the moment that matters, in order of sending; between the first and the last of them none is missing
+ * @param all the total number of messages in the run
+ * @param messages a contiguous range of messages around the time of interest, in send order
  */
 public record Traffic(long all, List<Message> messages) {
-    /** Nobody knows what the nodes said to each other. */
+    /** No recorded messages. */
     public static final Traffic NONE = new Traffic(0, List.of());
 
     public Traffic {
@@ -19,10 +19,10 @@ public record Traffic(long all, List<Message> messages) {
     /**
      * One message. Times are in nanoseconds since the start of the run.
      *
-     * @param to a node or a service
-     * @param arrived when it arrived, or -1
-     * @param lost why it did not, in a word; empty when it did
-     * @param body what it said, as JSON
+     * @param to the destination node or service
+     * @param arrived the arrival time, or -1 if the message was lost
+     * @param lost a one-word reason for the loss; empty if the message arrived
+     * @param body the payload as JSON
      */
     public record Message(String from, String to, long sent, long arrived, String lost, String body) {}
 }

@@ -1,7 +1,7 @@
 /**
- * The results of runs. {@link io.schism.results.RunRecord} is everything known about one run: {@link io.schism.results.RunInfo} (how it was
- * started), its history, its {@link io.schism.results.FaultWindow}s, and the verdict. {@code store} keeps runs on disk, {@code report} presents
- * one run, {@code trend} compares many, and {@code web} lets a browser see them all.
+ * Run results. A {@link io.schism.results.RunRecord} holds all data of one run: its {@link io.schism.results.RunInfo},
+ * history, {@link io.schism.results.FaultWindow}s and verdict. {@code store} persists runs, {@code report} renders one
+ * run, {@code trend} compares many, and {@code web} serves them to a browser.
  */
 @NullMarked
 package io.schism.results;

@@ -12,8 +12,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random histories of ten clients on twenty registers over thirty seconds. They are linearizable unless a stale read is wanted. During the faults
- * of {@link SampleRuns#faults()}, calls are slow and some outcomes unknown.
+ * Generates random 30 s histories of ten clients on twenty registers. They are linearizable unless a stale read is
+ * requested. During {@link SampleRuns#faults()}, calls are slow and some are indeterminate.
  */
 final class SampleHistory {
     private static final int CLIENTS = 10;
@@ -26,7 +26,7 @@ final class SampleHistory {
         this.random = new Random(seed);
     }
 
-    /** Has about this many calls. */
+    /** Generates a history with approximately this many calls. */
     static History of(int calls, long seed, boolean stale) {
         return new SampleHistory(seed).make(calls, stale);
     }

@@ -46,7 +46,7 @@ public final class SampleRuns {
                 Map.of("schism", "0.1.0", "ratis", "3.3.0", "java", "17.0.15"));
     }
 
-    /** Faults within thirty seconds: some proven, one without proof, one never healed. */
+    /** Returns faults within 30 s: some verified, one unverified and one never healed. */
     public static List<FaultWindow> faults() {
         return List.of(
                 fault(1, "partition", "partition n1,n2 | n3,n4,n5", 4, 9, true, "18,204 bytes held on 12 links", ""),
@@ -90,7 +90,7 @@ public final class SampleRuns {
                 List.of());
     }
 
-    /** A stale read in the middle of about this many calls, found by the real checker. */
+    /** Returns a run of approximately this many calls, with a stale read that the real checker detects. */
     public static RunRecord invalid(int calls) {
         History history = SampleHistory.of(calls, 7, true);
         CheckResult linearizable = Linearizable.of(Models.named("cas-register")).check(history, Budget.ofDefaults());
@@ -103,7 +103,7 @@ public final class SampleRuns {
                 List.of());
     }
 
-    /** Two cycles among transactions, one of them drawn. */
+    /** Returns a run with a G-single cycle and the given diagram. */
     public static RunRecord transactions(String drawing) {
         List<Operation> operations = List.of(
                 transaction(0, 0, Type.INVOKE, List.of(List.of("append", "x", 1L))),
@@ -175,7 +175,7 @@ public final class SampleRuns {
                 List.of());
     }
 
-    /** A run without operations. */
+    /** Returns a run without operations. */
     public static RunRecord empty() {
         return new RunRecord(
                 info(),
@@ -186,7 +186,7 @@ public final class SampleRuns {
                 List.of());
     }
 
-    /** A crashed run: no verdict, some calls open. */
+    /** Returns a crashed run, which has open calls and no verdict. */
     public static RunRecord crashed() {
         RunInfo whole = info();
         RunInfo cut = new RunInfo(

@@ -13,9 +13,12 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** A contradiction as a small table for the terminal: who, from when to when, and what. Proven faults that were in force meanwhile are in it too. */
+/**
+ * Formats a violation as a console table of process, start, end and operation, including the verified faults that were
+ * active at the time.
+ */
 final class CallTable {
-    /** So many calls can be read at a glance; of more, the last are shown, because the wrong answer is among them. */
+    /** The maximum number of calls shown. The offending call and the latest ones are kept. */
     private static final int MOST = 8;
 
     private static final int LONGEST = 100;
@@ -31,7 +34,7 @@ final class CallTable {
         this.time = precision(calls);
     }
 
-    /** A line for each row; calls that are not shown are counted in the last. */
+    /** Returns one line per row. A final line counts any omitted calls. */
     static List<String> of(RunRecord run, Contradiction contradiction) {
         List<RecordedCall> calls = contradiction.calls().stream()
                 .sorted(Comparator.comparing((RecordedCall call) -> !call.equals(contradiction.wrong()))
@@ -93,7 +96,7 @@ final class CallTable {
                                         : " (" + call.ending().words() + ")")));
     }
 
-    /** The answer as it was recorded: checkers leave out of long ones what has nothing to do with the contradiction. */
+    /** Returns the response from the history, because checkers abbreviate long responses in their evidence. */
     private @Nullable Operation recorded(RecordedCall call) {
         Operation answer = call.completion();
         return answer == null
@@ -118,7 +121,7 @@ final class CallTable {
         return String.format(Locale.ROOT, time, nanos / 1e9);
     }
 
-    /** As many decimals as it takes to see which came first. */
+    /** Returns a time format with enough decimals to distinguish all timestamps. */
     private static String precision(List<RecordedCall> calls) {
         List<Long> moments = calls.stream()
                 .flatMapToLong(call -> LongStream.of(call.invocation().time(), Contradiction.end(call)))

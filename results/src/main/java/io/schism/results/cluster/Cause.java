@@ -6,28 +6,28 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Why a contradiction came about.
+ * The likely cause of a violation.
  *
- * @param rule by which rule it was found
- * @param sentence what happened, in order of time; says nothing that was not observed
- * @param from when it began, in nanoseconds since the start of the run
+ * @param rule the rule that identified the cause
+ * @param sentence the observed events in chronological order; contains no speculation
+ * @param from the time of the first event, in nanoseconds since the start of the run
  */
 public record Cause(Rule rule, String sentence, long from) {
-    /** What the rules look for. */
+    /** The patterns that can be recognized. */
     public enum Rule {
-        /** Most nodes lost what they had not synced when their power failed. */
+        /** A majority of nodes lost unsynced writes in a power failure. */
         POWER_LOSS,
-        /** A member answered from its own copy, as it was asked to. */
+        /** A node served a read from local state, as it was configured to. */
         OWN_COPY,
-        /** A leader that had been replaced answered from its own state. */
+        /** A stale leader served a read from its own state. */
         DEPOSED_LEADER,
-        /** A client went on as the holder of a lock that another one had taken. */
+        /** A client kept using a lock after another client had acquired it. */
         LOST_LOCK,
-        /** Leases were renewed at the successor of a leader that was cut off, and ended when that one was back. */
+        /** Leases renewed at a new leader expired when the partitioned old leader rejoined. */
         LEASES_AFTER_PARTITION,
-        /** The same, after the old leader was paused. */
+        /** Leases renewed at a new leader expired when the paused old leader resumed. */
         LEASES_AFTER_PAUSE,
-        /** A part of a cause that is being put together. */
+        /** A fragment of a cause that is still being built. */
         PART
     }
 
@@ -39,7 +39,7 @@ public record Cause(Rule rule, String sentence, long from) {
         return new Cause(found, sentence, from);
     }
 
-    /** Why each contradiction came about that the checkers show of this run; empty for one that no rule explains. */
+    /** Returns the cause of each violation in the run. An element is empty if no rule explains that violation. */
     public static List<Optional<Cause>> ofAll(RunRecord run, long end) {
         Roles roles = Roles.of(run, end);
         return Contradiction.all(run).stream()
@@ -47,10 +47,10 @@ public record Cause(Rule rule, String sentence, long from) {
                 .toList();
     }
 
-    /** By rules. Each demands every fact that its sentence states; where none fits, there is no cause, because a wrong one would be worse. */
+    /** Returns the cause from the first rule whose preconditions all hold. No cause is better than a wrong one. */
     static Optional<Cause> of(Facts facts) {
         if (!Set.of("", "pinned").contains(facts.setting("client"))) {
-            return Optional.empty(); // nobody knows which node answered
+            return Optional.empty(); // responses cannot be attributed to nodes
         }
         PowerLoss power = new PowerLoss(facts);
         StaleRead read = new StaleRead(facts);

@@ -18,21 +18,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first contradiction that the checkers found.
+ * A violation that a checker found, with the calls involved.
  *
- * @param title what kind it is
- * @param calls the calls that show it, in order of invocation
- * @param wrong the one whose answer contradicts the others
- * @param details what else the checker said
+ * @param title the anomaly's id
+ * @param calls the calls involved, in invocation order
+ * @param wrong the offending call, whose response is inconsistent with the others
+ * @param details the checker's details
  */
 record Contradiction(
         String title, List<RecordedCall> calls, RecordedCall wrong, Map<String, @Nullable Object> details) {
-    /** The first one that has calls. */
+    /** Returns the first violation that involves any calls. */
     static Optional<Contradiction> of(RunRecord run) {
         return all(run).stream().flatMap(Optional::stream).findFirst();
     }
 
-    /** Every one that the checkers show; empty where one has no calls, or a checker convicts without showing any. */
+    /**
+     * Returns all violations. An element is empty if its evidence has no calls, or if an invalid result has no
+     * evidence.
+     */
     static List<Optional<Contradiction>> all(RunRecord run) {
         List<Optional<Contradiction>> all = new ArrayList<>();
         if (run.result() != null) {
@@ -62,7 +65,7 @@ record Contradiction(
         }
     }
 
-    /** The one the checker names, by its line in the history or by the position it was answered at; else the last to be answered. */
+    /** Returns the call that the checker identifies by history index or revision, or else the last successful call. */
     private static RecordedCall wrong(List<RecordedCall> calls, Map<String, @Nullable Object> details) {
         for (RecordedCall call : calls) {
             if (call.completion() != null) {
@@ -76,7 +79,7 @@ record Contradiction(
                 }
             }
         }
-        // What failed changed nothing, so it contradicts nobody.
+        // A failed call has no effect, so it cannot be the offending one.
         return calls.stream()
                 .filter(call -> call.outcome() == Operation.Type.OK)
                 .max(Comparator.comparingLong(Contradiction::end))
@@ -88,18 +91,18 @@ record Contradiction(
             return !invocation.f().equals("changes")
                     && StoreRequest.of(invocation.f(), invocation.value()).readOnly();
         } catch (IllegalArgumentException other) {
-            return false; // of another workload
+            return false; // not a store request
         }
     }
 
-    /** When a call was answered; when it began, if it never was. */
+    /** Returns a call's completion time, or its invocation time if it never completed. */
     static long end(RecordedCall call) {
         return call.completion() == null
                 ? call.invocation().time()
                 : call.completion().time();
     }
 
-    /** Whether the wrong answer is a state that had been replaced before the question. */
+    /** Returns whether the offending call read a state that was overwritten before the call was invoked. */
     boolean staleRead() {
         if (title.equals("stale-read") || title.equals("stale")) {
             return true;
@@ -128,7 +131,7 @@ record Contradiction(
         return older.contains(wrong.completion().value());
     }
 
-    /** The last write of the contradiction that was acknowledged before the wrong answer was asked for, and is not part of it. */
+    /** Returns the last write that was acknowledged before the offending call began, but that its response misses. */
     Optional<RecordedCall> newestWrite() {
         return calls.stream()
                 .filter(call -> call.outcome() == Operation.Type.OK
@@ -139,7 +142,7 @@ record Contradiction(
                 .max(Comparator.comparingLong(Contradiction::end));
     }
 
-    /** Where the store answered a call; 0 when it does not say. */
+    /** Returns the revision in a call's response, or 0 if there is none. */
     private static long position(RecordedCall call) {
         return call.completion() != null
                         && call.completion().value() instanceof Map<?, ?> answer

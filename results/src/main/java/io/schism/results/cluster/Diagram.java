@@ -16,17 +16,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster over time, as {@code cluster.js} draws it: a line for each node. It knows nothing of runs, so simulations and lessons can be drawn
- * too. Times are in nanoseconds from the beginning. Immutable.
+ * The cluster timeline that {@code cluster.js} draws, with one row per node. It is independent of runs, so simulations
+ * and lessons use it too. Times are in nanoseconds since the start. Immutable.
  *
- * @param end the last moment
+ * @param end the end of the timeline
  * @param nodes the nodes, from top to bottom
- * @param walls cut links
- * @param calls calls of clients, in order of their beginning
- * @param messages messages between nodes, in order of sending
+ * @param walls the partitions
+ * @param calls the client calls, in invocation order
+ * @param messages the messages between nodes, in send order
  */
 public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> calls, List<Message> messages) {
-    /** So many calls are drawn one by one; of more, only those around the notable moments. The others are counted. */
+    /** The maximum number of calls drawn individually. Beyond it, calls far from notable times are only counted. */
     private static final int MOST_CALLS = 8_000;
 
     private static final int INTERVALS = 600;
@@ -40,7 +40,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
         messages = List.copyOf(messages);
     }
 
-    /** One node: its roles, the times in which it did nothing, and those in which its clock was wrong. */
+    /** A node with its roles, its periods of downtime and its periods of clock skew. */
     public record Node(String name, List<Span> roles, List<Gap> gaps, List<Gap> clocks) {
         public Node {
             roles = List.copyOf(roles);
@@ -50,23 +50,23 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
     }
 
     /**
-     * A role in a term.
+     * A period in which a node had one role in one term.
      *
-     * @param since from when on the node may have had it; before {@code from} when the moment is not known
-     * @param from from when on it is known to have had it
-     * @param to until when
+     * @param since the earliest possible start; before {@code from} if the exact time is unknown
+     * @param from the time from which the node is known to have had the role
+     * @param to the end of the period
      */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     public record Span(long since, long from, long to, Role role, long term) {}
 
-    /** A time with something to say about it. */
+    /** A labelled period. */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
     public record Gap(long from, long to, String words) {}
 
     /**
-     * Links on which nothing passes for a while.
+     * A partition: a period in which the given links are blocked.
      *
-     * @param nodes the nodes that are cut off
+     * @param nodes the partitioned nodes
      */
     public record Wall(long from, long to, String words, List<String> nodes, List<Link> links) {
         public Wall {
@@ -76,27 +76,27 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
     }
 
     /**
-     * A call of a client.
+     * A client call.
      *
      * @param node the node that the client called
-     * @param to when it was answered, or -1
-     * @param part whether it belongs to the contradiction
+     * @param to the response time, or -1 if there was no response
+     * @param part the call's role in the violation
      */
     public record Call(String node, long from, long to, Ending ending, String words, Part part) {}
 
-    /** What a call has to do with the contradiction. */
+    /** The role of a call in the violation. */
     public enum Part {
         NONE,
-        /** It is needed to see it. */
+        /** The call is part of the counterexample. */
         EVIDENCE,
-        /** Its answer is wrong. */
+        /** The call returned the offending response. */
         WRONG
     }
 
     /**
-     * As {@code cluster.js} reads it.
+     * Returns the data for {@code cluster.js}.
      *
-     * @param notable moments around which every call is to be drawn, the most important first
+     * @param notable the times around which every call should be drawn, most important first
      */
     public Map<String, @Nullable Object> json(List<Long> notable) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
@@ -120,7 +120,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
         return object;
     }
 
-    /** The times in which every call is drawn: everything, or what fits around the notable moments. */
+    /** Returns the ranges in which every call is drawn: the whole run, or as many notable times as fit the limit. */
     private List<long[]> whole(List<Long> notable) {
         if (calls.size() <= MOST_CALLS) {
             return List.of(new long[] {0, end});
@@ -157,7 +157,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
         return call.from <= window[1] && Math.max(call.from, call.to) >= window[0];
     }
 
-    /** For each interval, how many calls of this node's clients it answered, did not serve, and left unknown, by the time of the answer. */
+    /** Counts a node's served, unavailable and indeterminate calls per interval, by completion time. */
     private List<int[]> counts(Node node, long interval) {
         int intervals = (int) (end / interval) + 1;
         int[] answered = new int[intervals];
@@ -181,7 +181,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
         return -1;
     }
 
-    /** Times in microseconds: a page may hold thousands of them. */
+    /** Encodes a call compactly, with times in microseconds, because a page may hold thousands. */
     private List<Object> json(Call call) {
         return List.of(
                 place(call.node),

@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Why a lease ended although it was renewed in time. */
+/** Explains why a lease expired although it was renewed in time. */
 final class EndedLease {
-    /** For how long a leader that has come back may still send what it had decided before; etcd waits 7 s for each revocation. */
+    /** The time for which a rejoined leader may still send pending revocations; etcd waits 7 s for each. */
     private static final long AFTERMATH = TimeUnit.SECONDS.toNanos(10);
 
-    /** A leader that is back needs some time to let go of its leases. */
+    /** The time a rejoined leader needs to step down and stop expiring leases. */
     private static final long STEPPING_DOWN = TimeUnit.SECONDS.toNanos(1);
 
     private final Facts facts;
@@ -33,8 +33,8 @@ final class EndedLease {
     }
 
     /**
-     * The leader was cut off or paused, and the lease was renewed at its successor. When the old leader was back, the lease was gone: it had run out by the
-     * clock of the old leader, who knew of no renewal.
+     * Detects a lease that a stale leader revoked. The leader was partitioned or paused while the lease was renewed at
+     * its successor. It saw no renewal, so it expired the lease when it rejoined.
      */
     Optional<Cause> endedByOldLeader() {
         Optional<RecordedCall> renewal = renewals().max(Comparator.comparingLong(Contradiction::end));
@@ -51,7 +51,10 @@ final class EndedLease {
                 .max(Comparator.comparingLong(Cause::from));
     }
 
-    /** What promised that the lease lives. The checker of leases shows these calls; that of whole stores shows only a write under the lease. */
+    /**
+     * Returns the grants and renewals of the lease. The lease checker's evidence includes them. The store checker's has
+     * only a write with the lease, so they are looked up in the history.
+     */
     private Stream<RecordedCall> renewals() {
         List<RecordedCall> shown = facts.contradiction().calls();
         if (facts.contradiction().title().equals("died-early")) {
@@ -87,7 +90,7 @@ final class EndedLease {
                 .filter(fault -> fault.healed() != null && fault.healed() < gone && gone < fault.healed() + AFTERMATH)
                 .filter(fault -> paused(old, fault) || cutOff(old, next, fault))
                 .filter(fault -> !outlasted(next, Math.max(old.span().to(), Objects.requireNonNull(fault.healed()))))
-                .min(Comparator.comparing(fault -> paused(old, fault))) // where it was both, the cut counts
+                .min(Comparator.comparing(fault -> paused(old, fault))) // prefer a partition to a pause
                 .map(fault -> new Cause(
                         paused(old, fault) ? Rule.LEASES_AFTER_PAUSE : Rule.LEASES_AFTER_PARTITION,
                         old.node() + " led term " + old.span().term()
@@ -109,7 +112,9 @@ final class EndedLease {
         return Roles.pauses(fault) ? "was paused" : "was blocked on fsync";
     }
 
-    /** Whether the lease still had time by the clock of the old leader when that was back. Then something else has ended it. */
+    /**
+     * Returns whether the lease was unexpired by the old leader's clock when it rejoined, which rules that leader out.
+     */
     private boolean outlasted(Reign next, long back) {
         return renewals()
                 .filter(call -> Contradiction.end(call) < next.span().from())
@@ -119,7 +124,7 @@ final class EndedLease {
                         && call.invocation().time() + TimeUnit.SECONDS.toNanos(seconds) > back + STEPPING_DOWN);
     }
 
-    /** A leader whose syncs stall stands still as well. */
+    /** Returns whether the fault paused the leader. A stalled fsync has the same effect. */
     private static boolean paused(Reign old, FaultWindow fault) {
         return (Roles.pauses(fault) && fault.down().contains(old.node()))
                 || (fault.variant().equals("slow-fsync") && fault.targets().contains(old.node()));

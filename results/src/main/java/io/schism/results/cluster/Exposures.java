@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Reports the {@link Coverage} of a run. Its own verdict is always valid. The details map each {@link Coverage#id()}
  * to a count, or to null if the run cannot observe that item.
  *
- * @param info how the run was started
+ * @param info the run's parameters
  * @param faults the faults of the run
- * @param roles who took which role when; empty when nobody knows
- * @param snapshots how many snapshots nodes installed, or null when nobody knows
+ * @param roles the role changes; empty if unknown
+ * @param snapshots the number of snapshots that nodes installed, or null if unknown
  */
 public record Exposures(
         RunInfo info,
@@ -36,7 +36,7 @@ public record Exposures(
         List<RoleChange> roles,
         @Nullable Long snapshots) implements Checker {
     private static final String NAME = "coverage";
-    /** So many situations are named in a sentence. */
+    /** The number of items that a summary lists by name. */
     private static final int NAMED = 3;
 
     @Override

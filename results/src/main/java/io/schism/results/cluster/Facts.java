@@ -10,9 +10,9 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** What the rules for causes ask about a run. */
+/** The data about a run and one violation that the {@link Cause} rules query. */
 record Facts(RunRecord run, Roles roles, Contradiction contradiction) {
-    /** A setting of the system; empty when it has none of this name. */
+    /** Returns a system setting, or an empty string if it is not set. */
     String setting(String name) {
         return run.info().versions().getOrDefault(name, "");
     }
@@ -22,7 +22,7 @@ record Facts(RunRecord run, Roles roles, Contradiction contradiction) {
                 .filter(call -> call.invocation().f().equals(f));
     }
 
-    /** The proven faults in force at a moment, in the order in which they began. */
+    /** Returns the verified faults that were active at the given time, ordered by start time. */
     Stream<FaultWindow> inForce(long moment) {
         return run.faults().stream()
                 .filter(fault -> fault.proven() && fault.begun() != null && begun(fault) <= moment)

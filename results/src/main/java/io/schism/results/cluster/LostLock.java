@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Why two clients believed that they had a lock. */
+/** Explains why two clients believed that they held the same lock. */
 final class LostLock {
     private static final long SILENCE = 1_000_000_000;
 
@@ -20,7 +20,9 @@ final class LostLock {
         this.wrong = facts.contradiction().wrong();
     }
 
-    /** Another client got the lock while its holder did nothing, or was still busy and had not given it back. */
+    /**
+     * Detects that another client acquired the lock while its holder was stalled, or was busy and had not released it.
+     */
     Optional<Cause> takenMeanwhile() {
         boolean two = facts.contradiction().title().equals("held-by-two");
         if (!two && !facts.contradiction().title().equals("stale-token-accepted")) {
@@ -79,7 +81,7 @@ final class LostLock {
                 .findFirst();
     }
 
-    /** Whether this acquisition gave the token with which the other call was made. */
+    /** Returns whether the acquisition issued the fencing token that the other call used. */
     private static boolean gaveTokenOf(RecordedCall acquired, RecordedCall use) {
         return acquired.invocation().process() == use.invocation().process()
                 && use.completion() != null

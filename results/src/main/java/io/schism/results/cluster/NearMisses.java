@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds reads that a node answered while it was cut off from the majority. It cannot have asked whether its copy is the newest. That is no violation as
- * long as nobody else has written, but with the same fault for longer it may become one. Stateless.
+ * Finds reads that a node served while it was partitioned from the majority, and so could not confirm with a quorum.
+ * Such a read is not a violation unless a newer write exists, but a longer fault may turn it into one. Stateless.
  */
 public final class NearMisses {
-    /** A cut ends a little before that is recorded. */
+    /** The margin before the recorded heal time in which a partition may already have ended. */
     private static final long HEALING = TimeUnit.MILLISECONDS.toNanos(200);
 
     private NearMisses() {}
 
     /**
-     * Whether there is one under a partition that began after this time and is healed.
+     * Returns whether a near miss occurred during a healed partition that began after the given time.
      *
      * @param time nanoseconds since the start of the run
      */
@@ -50,7 +50,7 @@ public final class NearMisses {
         return false;
     }
 
-    /** How many nodes it can ask, itself included. */
+    /** Returns the number of nodes that this node can reach, including itself. */
     private static long reached(String node, List<String> nodes, List<Link> cut) {
         return nodes.stream()
                 .filter(other -> other.equals(node)

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A part of the diagram as an SVG file for documents and issues: who led, who was cut off, and the calls that contradict each other. The page draws the
- * same with more in it, but needs its scripts for that. Used by one thread, once.
+ * Renders part of a {@link Diagram} as a static SVG for documents and issues: leaders, faults and the calls of the
+ * violation. The report shows more detail, but needs JavaScript. Single-use and not thread-safe.
  */
 final class Picture {
     private static final int WIDTH = 760;
@@ -39,13 +39,13 @@ final class Picture {
     /** A rectangle. */
     private record Bar(String kind, String x, int y, String width, int height) {}
 
-    /** Some words. */
+    /** A text label. */
     private record Label(String kind, String x, int y, String anchor, String words) {}
 
-    /** What the template prints. */
+    /** The template's model. */
     private record Model(int width, int height, List<Bar> bars, List<Label> labels) {}
 
-    /** The time between two moments. */
+    /** Renders the given time range. */
     static String svg(Diagram diagram, long from, long to) {
         Picture picture = new Picture(from, to);
         int y = GAP;
@@ -70,7 +70,7 @@ final class Picture {
         }
     }
 
-    /** Draws a node below {@code top} and returns where it ends. */
+    /** Draws a node below {@code top} and returns the y coordinate of its bottom edge. */
     private int node(Node node, Diagram diagram, int top) {
         List<Call> calls = diagram.calls().stream()
                 .filter(call -> call.part() != Part.NONE && call.node().equals(node.name()))
@@ -123,7 +123,7 @@ final class Picture {
                 (kind.equals("wrong") ? "✗ " : "") + call.words());
     }
 
-    /** The words stand behind what they are about, or before it where there is more room, as far as they fit. */
+    /** Adds a label after its bar, or before it if there is more room there, truncated to fit. */
     private void words(String kind, double begin, double end, int y, String words) {
         boolean after = end + words.length() * CHARACTER < RIGHT || RIGHT - end > begin - LEFT;
         int fit = (int) ((after ? RIGHT - end : begin - LEFT) / CHARACTER);
@@ -133,7 +133,7 @@ final class Picture {
                 number(after ? end + 5 : begin - 5),
                 y,
                 after ? "start" : "end",
-                shown.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"))); // no XML could hold them
+                shown.replaceAll("[\\p{Cc}\\p{Cf}]", "\uFFFD"))); // not allowed in XML
     }
 
     private void bar(String kind, long begin, long end, int y, int height) {

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a power failure has to do with a contradiction. */
+/** Explains violations that a power failure caused. */
 final class PowerLoss {
     private final Facts facts;
     private final RecordedCall wrong;
@@ -21,7 +21,7 @@ final class PowerLoss {
         this.wrong = facts.contradiction().wrong();
     }
 
-    /** Most nodes lost what they had not synced, and with it a write that had been acknowledged. */
+    /** Detects an acknowledged write that was lost when a majority of nodes lost their unsynced data. */
     Optional<Cause> lostWrite() {
         Optional<RecordedCall> write = facts.contradiction()
                 .newestWrite()
@@ -44,7 +44,7 @@ final class PowerLoss {
                         acknowledged));
     }
 
-    /** The store went on from an older state, and gave the same positions to other changes. */
+    /** Detects that the store restarted from an older state and reused revisions for different changes. */
     Optional<Cause> positionsGivenTwice() {
         if (!facts.contradiction().title().equals("members-disagree")
                 || !(facts.contradiction().details().get("revision") instanceof Number position)) {
@@ -65,7 +65,7 @@ final class PowerLoss {
                         first));
     }
 
-    /** Those in which most nodes lost something that they had not synced. */
+    /** Returns the power failures in which a majority of nodes lost unsynced data. */
     private Stream<FaultWindow> powerFailures() {
         return facts.run().faults().stream()
                 .filter(fault -> fault.fault().equals("power") && fault.proven() && fault.begun() != null)

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which node had which role when. A paused node keeps its role, a killed one loses it. */
+/** The role of each node over time. A paused node keeps its role; a killed node loses it. */
 final class Roles {
     private final Map<String, List<Span>> spans = new LinkedHashMap<>();
 
@@ -37,7 +37,7 @@ final class Roles {
         return roles;
     }
 
-    /** Whether its victims go on afterwards where they stood. */
+    /** Returns whether the fault suspends its nodes, so that they resume with their state intact. */
     static boolean pauses(FaultWindow fault) {
         return fault.fault().equals("pause") || fault.fault().equals("freeze");
     }
@@ -77,7 +77,7 @@ final class Roles {
                     .findFirst()
                     .orElse(next);
             if (role == null || (to <= from && i + 1 < changes.size())) {
-                continue; // one of several changes in one moment
+                continue; // superseded by another change at the same instant
             }
             Span last = spans.isEmpty() ? null : spans.get(spans.size() - 1);
             if (last != null && last.role() == role && last.term() == change.term() && last.to() == change.since()) {
@@ -93,23 +93,26 @@ final class Roles {
         return spans.getOrDefault(node, List.of());
     }
 
-    /** The term that this node led all the time from one moment to another. */
+    /** Returns the term that this node led throughout the given period, if any. */
     Optional<Span> led(String node, long from, long to) {
         return of(node).stream()
                 .filter(span -> span.role() == Role.LEADER && span.from() <= from && span.to() >= to)
                 .findFirst();
     }
 
-    /** The first leader of a later term than this one's, unless the cluster was restored in between: then the terms say nothing of who came later. */
+    /**
+     * Returns the first leader of a later term. Ignores leaders after a restore, since terms are not comparable across
+     * one.
+     */
     Optional<Reign> firstAfter(Span old) {
         return reigns().stream()
                 .filter(reign -> reign.span().term() > old.term()
-                        && reign.span().from() >= old.from() // a cluster that has lost its log counts terms again
+                        && reign.span().from() >= old.from() // terms restart if the log is lost
                         && !restores.during(old.from(), reign.span().from()))
                 .findFirst();
     }
 
-    /** All times in which a node led, in order of their beginning. */
+    /** Returns all leader intervals, ordered by start time. */
     List<Reign> reigns() {
         List<Reign> reigns = new ArrayList<>();
         spans.forEach((node, own) -> own.stream()
@@ -119,6 +122,6 @@ final class Roles {
         return reigns;
     }
 
-    /** A node and a time in which it led. */
+    /** A period in which a node was the leader. */
     record Reign(String node, Span span) {}
 }

@@ -24,9 +24,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The diagram of a run, and the cause of its first contradiction. */
+/** The cluster timeline of a run, and the cause of its first violation. */
 public final class RunDiagram {
-    /** What is shown before and after the contradiction, as a part of it, and at least. */
+    /** The margin shown on each side of the violation, as a fraction of its duration. */
     private static final double MARGIN = 0.12;
 
     private static final int LONGEST_WORDS = 120;
@@ -68,7 +68,7 @@ public final class RunDiagram {
                 run.traffic().messages());
     }
 
-    /** Whom nodes ask beside each other. */
+    /** Returns the message endpoints that are not nodes, such as Maelstrom's services. */
     private static Stream<String> services(RunRecord run) {
         return run.traffic().messages().stream()
                 .flatMap(message -> Stream.of(message.from(), message.to()))
@@ -78,30 +78,30 @@ public final class RunDiagram {
     }
 
     /**
-     * Draws a run.
+     * Creates the diagram of a run.
      *
-     * @param end its last moment, in nanoseconds
+     * @param end the end of the run, in nanoseconds since its start
      */
     public static RunDiagram of(RunRecord run, long end) {
         return new RunDiagram(run, end);
     }
 
-    /** True when nobody knows on which nodes anything happened. */
+    /** Returns whether there is nothing to draw, because no call can be attributed to a node. */
     public boolean empty() {
         return diagram.nodes().isEmpty() || diagram.calls().isEmpty();
     }
 
-    /** Why the contradiction came about, in one sentence; empty when no rule fits. */
+    /** Returns the cause of the violation, or an empty string if no rule matches. */
     public String cause() {
         return cause == null ? "" : cause.sentence();
     }
 
-    /** The calls of the first contradiction as a table for the terminal, a line for each; empty without one. */
+    /** Returns the lines of a console table of the first violation's calls; empty if there is no violation. */
     public List<String> table() {
         return contradiction == null ? List.of() : CallTable.of(run, contradiction);
     }
 
-    /** Which messages are in the drawing, as a sentence; empty when there are none. */
+    /** Returns a caption for the drawn messages, or an empty string if there are none. */
     public String messages() {
         Traffic traffic = run.traffic();
         List<Message> drawn = traffic.messages();
@@ -118,13 +118,13 @@ public final class RunDiagram {
                 + "Dense areas are thinned out; zoom in to see every message.";
     }
 
-    /** The contradiction as SVG, for documents and issues; empty without one. */
+    /** Returns the violation as a standalone SVG; empty if there is no violation. */
     public Optional<String> picture() {
         long[] view = view();
         return view == null || empty() ? Optional.empty() : Optional.of(Picture.svg(diagram, view[0], view[1]));
     }
 
-    /** As {@code cluster.js} reads it. */
+    /** Returns the data for {@code cluster.js}. */
     public Map<String, @Nullable Object> json() {
         List<Long> notable = new ArrayList<>();
         if (contradiction != null) {
@@ -137,7 +137,7 @@ public final class RunDiagram {
         return json;
     }
 
-    /** What to show first: from the cause to the contradiction; null for everything. */
+    /** Returns the initial time range, from the cause to the violation, or null to show the whole run. */
     private long @Nullable [] view() {
         if (contradiction == null) {
             return null;
@@ -161,7 +161,7 @@ public final class RunDiagram {
                 .toList();
     }
 
-    /** How far the clock of this node was off, as it was read back. */
+    /** Describes the node's measured clock skew. */
     private static String clock(FaultWindow fault, String node) {
         if (!(fault.measures().get(node) instanceof Long nanos)) {
             return fault.name();
@@ -194,7 +194,7 @@ public final class RunDiagram {
         return calls;
     }
 
-    /** The call as it stands in the contradiction: checkers leave out of long answers what has nothing to do with it. */
+    /** Returns the call as it appears in the evidence, where long responses are reduced to the relevant part. */
     private Optional<RecordedCall> evidence(long invocation) {
         return contradiction == null
                 ? Optional.empty()
@@ -217,7 +217,7 @@ public final class RunDiagram {
         return text.length() <= LONGEST_WORDS ? text : text.substring(0, LONGEST_WORDS) + "…";
     }
 
-    /** What a store that tells positions was asked and answered, as far as it matters here. */
+    /** Describes a request to a revisioned store and the relevant part of its response. */
     private String positioned(Operation invocation, Map<?, ?> answer) {
         if (answer.get("changes") instanceof List<?> changes) {
             Object position =
@@ -236,7 +236,7 @@ public final class RunDiagram {
         try {
             request = StoreRequest.of(invocation.f(), invocation.value()).toString();
         } catch (IllegalArgumentException other) {
-            request += " " + OperationText.value(invocation.value()); // of another workload
+            request += " " + OperationText.value(invocation.value()); // not a store request
         }
         String value = answer.get("entries") instanceof List<?> entries
                         && entries.size() == 1

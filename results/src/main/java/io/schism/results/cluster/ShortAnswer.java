@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Says what a call answered when its evidence has only the part of the answer that matters. Stateless. */
+/** Describes a call whose response the checker has abbreviated in the evidence. Stateless. */
 final class ShortAnswer {
     private ShortAnswer() {}
 
     /**
-     * The call in words: {@code read → 57 elements, without 14}.
+     * Describes the call: {@code read → 57 elements, without 14}.
      *
-     * @param shown as in the evidence
-     * @param whole what was really answered, or null when nobody knows
-     * @param details of the evidence; {@code element} is what it is about
+     * @param shown the call as it appears in the evidence
+     * @param whole the full response, or null if unknown
+     * @param details the evidence's details; {@code element} is the element in question
      */
     static String words(RecordedCall shown, @Nullable Operation whole, Map<String, @Nullable Object> details) {
         Operation answer = shown.completion();

@@ -36,7 +36,7 @@ final class Situations {
 
     private final RunRecord run;
     private final @Nullable Long snapshots;
-    /** Also those without proof: what they may have stopped is not taken for alive. */
+    /** All injected faults, including unverified ones: a node that they may have stopped is not assumed alive. */
     private final List<FaultWindow> begun;
 
     private final List<FaultWindow> faults;
@@ -148,10 +148,10 @@ final class Situations {
     }
 
     /**
-     * A time in which a node led.
+     * A period of leadership.
      *
-     * @param until when it noticed that it led no more, or may have died
-     * @param noticed whether it noticed: then it was awake at that moment
+     * @param until the time at which the leader stepped down or may have died
+     * @param noticed whether it stepped down, which shows that it was running at that time
      */
     private record Led(Reign reign, long until, boolean noticed) {}
 
@@ -182,7 +182,7 @@ final class Situations {
         return changes;
     }
 
-    /** A leader from when another one led a later term. */
+    /** A stale leader, starting when another node became leader of a later term. */
     private record Deposed(Led led, long from) {}
 
     private List<Deposed> deposed() {
@@ -196,7 +196,7 @@ final class Situations {
         return deposed;
     }
 
-    /** A paused leader reads no request until it wakes up, and only then notices that it was deposed. */
+    /** Counts reads at a stale leader. A paused leader receives pending reads on resuming, before it steps down. */
     private long readsAtDeposedLeader() {
         List<Deposed> deposed = deposed();
         return reads.stream()
@@ -209,7 +209,7 @@ final class Situations {
                 .count();
     }
 
-    /** Whether its node may have done nothing at some time while the call was open. */
+    /** Returns whether the call's node may have been down at any time while the call was open. */
     private boolean stopped(RecordedCall call) {
         String node = nodeOf(call);
         return begun.stream()
@@ -218,7 +218,7 @@ final class Situations {
                         && healed(fault) > call.invocation().time());
     }
 
-    /** Whether clients could not reach its node when the call was sent. */
+    /** Returns whether the call's node was partitioned from the clients when the call was sent. */
     private boolean cutOff(RecordedCall call) {
         Link link = new Link(Node.CLIENTS, new Node(nodeOf(call)));
         return begun.stream()
@@ -234,12 +234,12 @@ final class Situations {
                 .count();
     }
 
-    /** Nothing reached the node from any other, and a write was sent and acknowledged since: it cannot know that write. */
+    /** Counts reads at a node with all inbound links cut, after a write that it cannot know of was acknowledged. */
     private long readsAtIsolatedNode() {
         Set<RecordedCall> found = Collections.newSetFromMap(new IdentityHashMap<>()); // partitions can overlap
         for (FaultWindow fault : faults) {
             if (!fault.fault().equals("partition")) {
-                continue; // flapping links carry something now and then
+                continue; // flapping links let some traffic through
             }
             for (String node : run.info().nodes()) {
                 List<Link> inwards = run.info().nodes().stream()
@@ -268,7 +268,7 @@ final class Situations {
         return found.size();
     }
 
-    /** Nothing is synced while the power fails, which takes some time. */
+    /** Counts writes acknowledged just before a power failure or during its injection, when fsync is blocked. */
     private long writesBeforePowerFailure() {
         List<FaultWindow> failures =
                 faults.stream().filter(fault -> fault.fault().equals("power")).toList();
@@ -280,7 +280,7 @@ final class Situations {
                 .count();
     }
 
-    /** Leases that were renewed under another leader than the one that granted them. */
+    /** Counts leases that were renewed under a different leader from the one that granted them. */
     private long leasesOlderThanLeader() {
         List<Change> changes = changes();
         Map<Object, Long> granted = new HashMap<>();

@@ -12,9 +12,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Why a read was answered with a state that had been replaced. */
+/** Explains why a read returned stale data. */
 final class StaleRead {
-    /** Settings with which a member asks no other. */
+    /** The read modes in which a node serves reads from local state. */
     private static final Set<String> OWN_COPY = Set.of("serializable", "stale");
 
     private final Facts facts;
@@ -26,8 +26,8 @@ final class StaleRead {
     }
 
     /**
-     * A leader that was replaced and did not know it answered from its own state. As it had led all the time, its state held everything that was
-     * committed until then: what the answer lacks was written under a later leader.
+     * Detects a read served by a stale leader. Its state held everything committed in its term, so the missing write
+     * must have been committed under a later leader.
      */
     Optional<Cause> deposedLeader() {
         String asked = facts.nodeOf(wrong);
@@ -80,7 +80,9 @@ final class StaleRead {
                         : " at " + Facts.at(answered));
     }
 
-    /** A follower passes default reads on to its leader, and asks it before it answers any other. */
+    /**
+     * Describes a read through a follower, which forwards default reads to its leader and consults it for all others.
+     */
     private String asked(String leader, Span reign) {
         String read = facts.nodeOf(wrong) + " served the read at " + Facts.at(Contradiction.end(wrong));
         return facts.setting("read").equals("default")
@@ -88,7 +90,7 @@ final class StaleRead {
                 : read + " after consulting " + leader + ", which still believed that it led term " + reign.term();
     }
 
-    /** The node that led while it answered: the one that was asked, or the leader that one followed all the time. */
+    /** Returns the leader behind the response: the called node, or the leader that it followed throughout the call. */
     private Optional<Reign> answeredBy(String asked, long begun, long answered) {
         return facts.roles()
                 .led(asked, begun, answered)
@@ -101,8 +103,8 @@ final class StaleRead {
                                         && reign.span().from() <= begun
                                         && reign.span().to() >= answered))
                         .findFirst())
-                // Asked as a leader, and told of its successor before it answered. The successor itself would have
-                // answered rightly.
+                // The node was leader when the read was sent, but stepped down before it responded. Its successor would
+                // have returned current data.
                 .or(() -> facts.roles()
                         .led(asked, begun, begun)
                         .filter(span -> facts.roles()
@@ -112,7 +114,7 @@ final class StaleRead {
                         .map(span -> new Reign(asked, span)));
     }
 
-    /** What kept the old leader from the new one when that was elected. */
+    /** Returns the fault that separated the old leader from its successor at the time of the election. */
     private Optional<Cause> apart(String old, Reign later) {
         long election = later.span().from();
         Link heartbeats = new Link(old, later.node());
@@ -132,7 +134,7 @@ final class StaleRead {
         return both.or(() -> paused(old, election)).or(() -> oneWay);
     }
 
-    /** From whom, if not from everybody. */
+    /** Lists the nodes that this node was partitioned from; empty if that is all of them. */
     private String from(String node, FaultWindow fault) {
         List<String> others = facts.run().info().nodes().stream()
                 .filter(other -> !other.equals(node)
@@ -142,7 +144,7 @@ final class StaleRead {
         return others.size() == facts.run().info().nodes().size() - 1 ? "" : " from " + Facts.list(others);
     }
 
-    /** The read was to be answered by whatever member was asked, from its own copy. */
+    /** Detects a read that the read mode allowed any node to serve from local state. */
     Optional<Cause> readFromOwnCopy() {
         String node = facts.nodeOf(wrong);
         if (!facts.contradiction().staleRead() || node.isEmpty() || !OWN_COPY.contains(facts.setting("read"))) {

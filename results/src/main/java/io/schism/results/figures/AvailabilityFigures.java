@@ -14,18 +14,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long no operation succeeded, as measured by the checker {@link Availability}. Times are in milliseconds; null means not measured.
- * Immutable.
+ * The unavailability that the {@link Availability} checker measured. Times are in milliseconds; null means not
+ * measured. Immutable.
  *
- * @param sentence the measurement in words
+ * @param sentence a summary of the measurement
  * @param longestGap the longest unavailability of reads or writes
- * @param longestGapWithMajority the same while faults left a majority of the nodes alone
- * @param longestCalmGap the same while no fault was in force
- * @param errorsWithoutFault the share of calls that no node served although no fault touched them, from 0 to 1
+ * @param longestGapWithMajority the longest unavailability while a majority of nodes was unaffected by faults
+ * @param longestCalmGap the longest unavailability while no fault was active
+ * @param errorsWithoutFault the fraction of calls unaffected by any fault that no node served, from 0 to 1
  * @param read the unavailability of reads; null if there were none, or if an earlier release wrote the verdict
- * @param write the same for writes
- * @param families by family of faults
- * @param faults what each fault cost
+ * @param write the unavailability of writes, with null as for {@code read}
+ * @param families the metrics per fault family
+ * @param faults the metrics per fault
  */
 public record AvailabilityFigures(
         @JsonProperty("reason") String sentence,
@@ -59,7 +59,7 @@ public record AvailabilityFigures(
         return write == null ? null : (Double) write.longest();
     }
 
-    /** What the faults of one family cost. */
+    /** The downtime and recovery time for one fault family. */
     public record Family(
             long faults,
             @JsonProperty("medianDowntimeMs") @Nullable Double medianDowntime,
@@ -68,12 +68,12 @@ public record AvailabilityFigures(
             @JsonProperty("longestRecoveryMs") @Nullable Double longestRecovery) {}
 
     /**
-     * What one fault cost.
+     * The downtime and recovery time for one fault.
      *
-     * @param id number of the fault
+     * @param id the fault's id
      * @param readDowntime the longest read unavailability that overlaps the fault
-     * @param writeDowntime the same for writes
-     * @param recovery from its healing to the next success
+     * @param writeDowntime the longest write unavailability that overlaps the fault
+     * @param recovery the time from the heal to the next successful operation
      */
     public record Downtime(
             long id,
@@ -81,8 +81,10 @@ public record AvailabilityFigures(
             @JsonProperty("writeDowntimeMs") @Nullable Double writeDowntime,
             @JsonProperty("recoveryMs") @Nullable Double recovery) {}
 
-    /** Returns the metrics in the run's verdict. Measures them now if the run crashed, or if its verdict predates the
-     * separation of reads and writes. */
+    /**
+     * Returns the metrics in the run's verdict. Measures them now if the run crashed, or if its verdict predates the
+     * separation of reads and writes.
+     */
     public static AvailabilityFigures of(RunRecord run) {
         RunInfo info = run.info();
         Availability measuring = info.concurrency() == 0
@@ -94,12 +96,12 @@ public record AvailabilityFigures(
                 .orElseGet(() -> measuring.check(run.history(), Budget.ofDefaults())));
     }
 
-    /** The figures in the result of a whole run; empty when availability was not measured. */
+    /** Returns the metrics in a run's result; empty if availability was not measured. */
     public static Optional<AvailabilityFigures> in(@Nullable CheckResult result) {
         return find(result, Availability.ofWhole().name()).map(AvailabilityFigures::of);
     }
 
-    /** The part of a result that comes from this checker. */
+    /** Returns the part of a result that the named checker produced. */
     static Optional<CheckResult> find(@Nullable CheckResult result, String checker) {
         if (result == null) {
             return Optional.empty();

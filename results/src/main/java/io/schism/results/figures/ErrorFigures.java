@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The errors of one kind that clients met, by node. Immutable.
+ * The count of one kind of client error, per node. Immutable.
  *
- * @param kind what went wrong: {@code timeout}, {@code the value was another}
- * @param ending what became of the calls
- * @param total how many there are
- * @param byNode how many of them each node has, in the order of the nodes; empty when it is not known who talked to whom
+ * @param kind the error, such as {@code timeout}
+ * @param ending the outcome of the affected calls
+ * @param total the number of errors
+ * @param byNode the count per node, in node order; empty if calls cannot be attributed to nodes
  */
 public record ErrorFigures(String kind, RecordedCall.Ending ending, long total, List<Long> byNode) {
     public ErrorFigures {
         byNode = List.copyOf(byNode);
     }
 
-    /** One entry for each kind, the most frequent first. */
+    /** Returns one entry per kind of error, most frequent first. */
     public static List<ErrorFigures> of(List<RecordedCall> calls, RunInfo info) {
         Map<String, List<RecordedCall>> kinds = new LinkedHashMap<>();
         for (RecordedCall call : calls) {

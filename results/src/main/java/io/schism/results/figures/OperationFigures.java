@@ -9,18 +9,18 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * Outcomes and latencies of all calls of one kind. Latencies are in nanoseconds and cover only calls that ended {@code ok}; they are 0 when
- * there are none, and for bookkeeping. Immutable.
+ * Outcome counts and latencies for one operation. Latencies are in nanoseconds and cover only {@code ok} calls; they
+ * are 0 if there are none, and for bookkeeping operations. Immutable.
  *
- * @param f what the calls do: {@code read}
- * @param ok how many took effect
- * @param refused how many the data did not allow
- * @param unserved how many no node served
- * @param info how many have an unknown outcome
- * @param p50 median latency
- * @param p95 95th percentile
- * @param p99 99th percentile
- * @param max the longest latency
+ * @param f the operation name, such as {@code read}
+ * @param ok the number of successful calls
+ * @param refused the number of calls that failed a precondition
+ * @param unserved the number of calls that failed because no node was available
+ * @param info the number of indeterminate calls
+ * @param p50 the median latency
+ * @param p95 the 95th percentile latency
+ * @param p99 the 99th percentile latency
+ * @param max the maximum latency
  */
 public record OperationFigures(
         String f, long ok, long refused, long unserved, long info, long p50, long p95, long p99, long max) {
@@ -57,7 +57,7 @@ public record OperationFigures(
         return count.figures(kind.id());
     }
 
-    /** How many calls. */
+    /** Returns the total number of calls. */
     public long total() {
         return ok + refused + unserved + info;
     }

@@ -1,10 +1,10 @@
 package io.schism.results.figures;
 
 /**
- * How often something happened in independent tries. Immutable.
+ * The number of hits in independent trials. Immutable.
  *
- * @param hits how often it happened
- * @param tries how often it could have happened; at least 1
+ * @param hits the number of trials in which the event occurred
+ * @param tries the number of trials; at least 1
  */
 public record Proportion(long hits, long tries) {
     /** 97.5th percentile of the standard normal distribution. */
@@ -16,17 +16,17 @@ public record Proportion(long hits, long tries) {
         }
     }
 
-    /** Lower bound of the true probability, with 95 % confidence (Wilson score interval). */
+    /** Returns the lower bound of the 95 % Wilson score interval. */
     public double lower() {
         return Math.max(0, centre() - halfWidth());
     }
 
-    /** Upper bound of the true probability, with 95 % confidence (Wilson score interval). */
+    /** Returns the upper bound of the 95 % Wilson score interval. */
     public double upper() {
         return Math.min(1, centre() + halfWidth());
     }
 
-    /** {@code 23 to 88 %}. */
+    /** Formats the interval: {@code 23 to 88 %}. */
     public String bounds() {
         return Math.round(100 * lower()) + " to " + Math.round(100 * upper()) + " %";
     }

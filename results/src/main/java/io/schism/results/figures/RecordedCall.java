@@ -9,12 +9,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operation of a client: its invocation and its completion. Immutable.
+ * A client operation's invocation, paired with its completion. Immutable.
  *
- * @param completion the completion, or null when none was recorded
+ * @param completion the completion, or null if none was recorded
  */
 public record RecordedCall(Operation invocation, @Nullable Operation completion) {
-    /** All calls of clients in the history, in order of invocation. */
+    /** Returns all client calls in the history, in invocation order. */
     public static List<RecordedCall> of(History history) {
         List<RecordedCall> calls = new ArrayList<>(history.size() / 2 + 1);
         for (int i = 0; i < history.size(); i++) {
@@ -27,15 +27,15 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         return calls;
     }
 
-    /** How a call ended. {@code fail} has two meanings, and the pages tell them apart. */
+    /** The outcome of a call, with {@code fail} split into its two meanings. */
     public enum Ending {
-        /** {@code ok}: it took effect. */
+        /** {@code ok}: the call took effect. */
         OK("ok", "ok"),
-        /** {@code fail}: the data did not allow it, for example a compare-and-set that met another value. */
+        /** {@code fail}: a precondition failed, for example in a compare-and-set that found a different value. */
         REFUSED("refused", "precondition failed"),
-        /** {@code fail}: no node served it, for example because the connection was cut. */
+        /** {@code fail}: no node processed the call, for example because the connection was refused. */
         UNSERVED("unserved", "unavailable"),
-        /** {@code info}, or never completed: it may take effect at any later moment, or never. */
+        /** {@code info}, or never completed: the call may take effect at any later time, or never. */
         UNKNOWN("info", "indeterminate");
 
         private final String word;
@@ -46,17 +46,17 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
             this.words = words;
         }
 
-        /** Whether the node served it. A refusal by the data counts. */
+        /** Returns whether a node served the call. A failed precondition counts as served. */
         public boolean answered() {
             return this == OK || this == REFUSED;
         }
 
-        /** One word for programs and styles. */
+        /** Returns the id that scripts and CSS classes use. */
         public String word() {
             return word;
         }
 
-        /** For people. */
+        /** Returns the human-readable label. */
         public String words() {
             return words;
         }
@@ -67,7 +67,7 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         return OperationKind.of(invocation);
     }
 
-    /** How it ended. */
+    /** Returns the outcome, distinguishing the two kinds of failure. */
     public Ending ending() {
         return switch (outcome()) {
             case OK -> Ending.OK;
@@ -76,27 +76,27 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         };
     }
 
-    /** Whether the node served it. */
+    /** Returns whether a node served the call. */
     public boolean answered() {
         return ending().answered() && asked();
     }
 
-    /** Whether the client asked a node at all. */
+    /** Returns whether the client attempted a request, as opposed to skipping the operation. */
     public boolean asked() {
         return completion == null || !completion.unasked();
     }
 
-    /** {@link Operation#errorKind} of its completion; null without one. */
+    /** Returns the {@link Operation#errorKind} of the completion, or null if there is none. */
     public @Nullable ErrorKind errorKind() {
         return completion == null ? null : completion.errorKind();
     }
 
-    /** How it ended; a call that never completed is as unknown as an {@code info}. */
+    /** Returns the completion's type, or {@code info} if the call never completed. */
     public Operation.Type outcome() {
         return completion == null ? Operation.Type.INFO : completion.type();
     }
 
-    /** From invocation to completion, in nanoseconds; -1 when it has no completion or was not timed. */
+    /** Returns the latency in nanoseconds, or -1 if the call has no completion or no timestamps. */
     public long latency() {
         return completion == null || completion.time() < 0 || invocation.time() < 0
                 ? -1

@@ -6,13 +6,13 @@ import io.schism.checkers.history.OperationKind;
 import java.util.List;
 
 /**
- * What can be counted in a history. Immutable.
+ * Operation counts and latencies of a history. Immutable.
  *
  * @param operations one entry for each kind of call; the last one is for all reads and writes
  * @param reads the total of all reads
  * @param writes the total of all writes
  * @param bookkeeping the number of watch polls and other operations that no total includes
- * @param span from the first invocation to the last event, in nanoseconds; 0 when nothing was timed
+ * @param span the nanoseconds from the first invocation to the last event; 0 without timestamps
  */
 public record RunFigures(
         List<OperationFigures> operations,
@@ -24,7 +24,7 @@ public record RunFigures(
         operations = List.copyOf(operations);
     }
 
-    /** Counts. */
+    /** Computes the metrics of a history. */
     public static RunFigures of(History history) {
         long first = Long.MAX_VALUE;
         long last = -1;

@@ -11,15 +11,15 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
- * When each node served its clients. A node that was killed is <em>healed</em> when its process runs again, and the cluster may answer all
- * the while, but the node itself serves only after it has caught up. Immutable.
+ * The times at which each node served requests. A killed node is <em>healed</em> once its process restarts, but serves
+ * requests only after it has caught up, even if the cluster was available throughout. Immutable.
  */
 public final class Serving {
     private final Map<String, TreeSet<Long>> answers = new HashMap<>();
-    /** Those to which some client talked. */
+    /** The nodes that have at least one client. */
     private final List<String> asked;
 
-    /** From the calls of a run. */
+    /** Indexes the calls of a run. */
     public Serving(RunRecord run) {
         RunInfo info = run.info();
         this.asked = info.knowsNodes()
@@ -37,14 +37,14 @@ public final class Serving {
         }
     }
 
-    /** Whether some client talked to each node that a fault hit; otherwise nobody knows when they served again. */
+    /** Returns whether every target of the fault has a client. Otherwise its recovery time cannot be measured. */
     public boolean asked(FaultWindow fault) {
         return asked.containsAll(fault.targets());
     }
 
     /**
-     * How long after its healing all nodes that a fault hit had served a call again, in nanoseconds. Empty when one of them never did, or
-     * when the fault was not healed or hit no node that is known.
+     * Returns the nanoseconds from the heal until every target of the fault had served a call. Empty if one never did,
+     * if the fault was not healed, or if it has no known targets.
      */
     public OptionalLong again(FaultWindow fault) {
         Long healed = fault.healed();

@@ -7,32 +7,33 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the checker {@link Statistics} counted in a run. Read from the verdict, so that lists of runs need no histories. Immutable.
+ * The metrics from the {@link Statistics} checker. They are read from the verdict, so that listing runs needs no
+ * histories. Immutable.
  *
- * @param operations how many were invoked
- * @param okPerSecond how many took effect per second, or null when not measured
+ * @param operations the number of invoked operations
+ * @param okPerSecond the successful operations per second, or null if not measured
  */
 public record StatisticsFigures(
         long operations,
         @Nullable Double okPerSecond,
         @Nullable Kind all) {
-    /** All calls, or those of one kind. */
+    /** The metrics of one group of calls. */
     record Kind(@Nullable Latencies latencyMs) {}
 
     record Latencies(double p50, double p99) {}
 
-    /** The figures in the result of a whole run; empty when nothing was counted. */
+    /** Returns the metrics in a run's result; empty if it has none. */
     public static Optional<StatisticsFigures> in(@Nullable CheckResult result) {
         return AvailabilityFigures.find(result, new Statistics().name())
                 .map(found -> Json.convert(found.details(), StatisticsFigures.class));
     }
 
-    /** The median latency of operations that took effect, in milliseconds, or null when there are none. */
+    /** Returns the median latency of successful operations in milliseconds, or null if there are none. */
     public @Nullable Double p50() {
         return latencies().map(Latencies::p50).orElse(null);
     }
 
-    /** The 99th percentile of these latencies, in milliseconds, or null when there are none. */
+    /** Returns the p99 latency of successful operations in milliseconds, or null if there are none. */
     public @Nullable Double p99() {
         return latencies().map(Latencies::p99).orElse(null);
     }

@@ -13,9 +13,9 @@ import java.util.stream.Collectors;
 import org.apache.commons.statistics.distribution.TDistribution;
 
 /**
- * The figures of a night beside those of the nights before, for each workload in each place. Nights differ by themselves, because the machine and the
- * load do. So a change counts when the median of tonight lies where the medians of earlier nights leave it next to no chance: outside their prediction
- * interval by Student's t-distribution, of logarithms, since such figures vary by factors. Immutable.
+ * Compares a campaign's metrics with earlier campaigns, per workload and target. Campaigns vary with the machine and
+ * its load, so a change is reported only if the current median lies outside the Student's t prediction interval of the
+ * earlier medians. The test uses logarithms, because these metrics vary multiplicatively. Immutable.
  */
 final class Comparisons {
     private static final int NIGHTS = 20;
@@ -28,7 +28,7 @@ final class Comparisons {
     private final List<NightRun> tonight;
     private final List<Night> before;
 
-    /** A figure of runs that is compared. */
+    /** A metric that is compared across campaigns. */
     enum Figure {
         RATE(NightRun.RATE, "throughput", "ok_per_second", 1),
         P99(NightRun.P99, "p99 latency", "p99_seconds", 0.001),
@@ -40,11 +40,11 @@ final class Comparisons {
         private final double factor;
 
         /**
-         * A figure.
+         * Defines a metric.
          *
-         * @param key its name in {@link NightRun#figures()}
-         * @param metric its name among the metrics, with its unit there
-         * @param factor turns it into this unit
+         * @param key its key in {@link NightRun#figures()}
+         * @param metric its Prometheus name, including the unit
+         * @param factor the factor that converts a value to that unit
          */
         Figure(String key, String words, String metric, double factor) {
             this.key = key;
@@ -65,7 +65,7 @@ final class Comparisons {
         }
     }
 
-    /** One figure of one workload in one place: the median of tonight, and those of the nights before. */
+    /** The current and earlier medians of one metric for one workload and target. */
     private record Comparison(String what, Figure figure, double now, double[] before) {
         boolean changed(int comparisons) {
             double from = median(before);
@@ -88,7 +88,7 @@ final class Comparisons {
         this.before = nights.subList(Math.max(0, nights.size() - NIGHTS), nights.size());
     }
 
-    /** What has changed, in sentences. */
+    /** Describes each significant change. */
     List<String> changes() {
         List<Map<String, List<NightRun>>> nights =
                 before.stream().map(night -> grouped(night.runs())).toList();
@@ -112,10 +112,10 @@ final class Comparisons {
                 .toList();
     }
 
-    /** A median of tonight, as a metric. */
+    /** A median of the current campaign, for export to Prometheus. */
     record Median(String place, String workload, String figure, double value) {}
 
-    /** The medians of tonight. */
+    /** Returns the medians of the current campaign. */
     List<Median> medians() {
         List<Median> medians = new ArrayList<>();
         for (List<NightRun> same : grouped(tonight).values()) {
@@ -130,7 +130,7 @@ final class Comparisons {
         return medians;
     }
 
-    /** {@code trend.jsonl}: a line for each night, place and workload with the medians of its runs, the oldest night first. */
+    /** Returns {@code trend.jsonl}: one line of medians per campaign, target and workload, oldest first. */
     String lines() {
         StringBuilder lines = new StringBuilder();
         before.forEach(night -> lines(night.day(), night.runs(), lines));
@@ -170,7 +170,10 @@ final class Comparisons {
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
-    /** How likely a value is at least so far from these, if it comes from the same source. Two or more are needed. */
+    /**
+     * Returns the two-sided p-value that the value comes from the same distribution as the others. Needs at least two
+     * others.
+     */
     static double chance(double value, double[] others) {
         double[] logs = Arrays.stream(others).map(Math::log1p).toArray();
         double mean = Arrays.stream(logs).average().orElseThrow();

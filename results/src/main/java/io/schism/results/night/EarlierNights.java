@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the nights before one have run, read once. Immutable.
+ * The runs of all campaigns before a given one, read once. Immutable.
  *
- * @param nights the oldest first
+ * @param nights the campaigns, oldest first
  */
 public record EarlierNights(List<Night> nights) {
     /**
-     * One of them.
+     * One earlier campaign.
      *
      * @param day the day on which it began
-     * @param runs the oldest first
+     * @param runs its runs, oldest first
      */
     public record Night(String day, List<NightRun> runs) {
         public Night {
@@ -30,7 +30,7 @@ public record EarlierNights(List<Night> nights) {
         nights = List.copyOf(nights);
     }
 
-    /** All nights in the same directory of runs that began before this one. */
+    /** Reads all earlier campaigns in the same runs directory. */
     public static EarlierNights before(NightFolder night) {
         List<Night> nights = new ArrayList<>();
         night.earlier().forEach(earlier -> nights.add(new Night(earlier.day(), earlier.runs())));
@@ -38,12 +38,12 @@ public record EarlierNights(List<Night> nights) {
         return new EarlierNights(nights);
     }
 
-    /** All runs, the oldest first. */
+    /** Returns all runs, oldest first. */
     public List<NightRun> runs() {
         return nights.stream().flatMap(night -> night.runs().stream()).toList();
     }
 
-    /** A failed run for each kind of failure, but for those kinds of which such a run has passed when it was repeated; the newest first. */
+    /** Returns one failing run per failure kind, newest first. Omits kinds for which a rerun has since passed. */
     public List<NightRun> stillOpen() {
         Map<String, NightRun> open = new LinkedHashMap<>();
         Map<List<String>, String> kinds = new HashMap<>();
@@ -61,7 +61,7 @@ public record EarlierNights(List<Night> nights) {
         return newest;
     }
 
-    /** By kind of failure, the first night that saw it. */
+    /** Maps each failure kind to the day of the first campaign that found it. */
     Map<String, String> firstSeen() {
         Map<String, String> first = new LinkedHashMap<>();
         nights.forEach(night -> night.runs().stream()

@@ -13,16 +13,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Runs that broke the same promise in the same way.
+ * A group of runs that failed with the same anomaly on the same target.
  *
- * @param clearest one whose cause is known, with few faults
- * @param workloads of all these runs
- * @param times how many such runs there were
- * @param tried how many runs there were with these workloads in this place
- * @param before the first night that saw it, or empty
- * @param steps how to see it again by hand, or empty
- * @param picture the drawing of the clearest run as the address of an image, or empty
- * @param accepted whether it is a known bug that does not make the night invalid
+ * @param clearest the representative run: preferably one with a known cause and few faults
+ * @param workloads the workloads of the failing runs
+ * @param times the number of failing runs
+ * @param tried the number of all runs of these workloads on this target
+ * @param before the day of the first earlier campaign that found it, or empty
+ * @param steps the steps to reproduce it manually, or empty
+ * @param picture the representative run's diagram as a data URI, or empty
+ * @param accepted whether it is a known bug that does not make the campaign invalid
  */
 record FailureKind(
         NightRun clearest,
@@ -33,12 +33,12 @@ record FailureKind(
         String steps,
         String picture,
         boolean accepted) {
-    /** Where {@code schism shrink} leaves its result in the directory of a run. */
+    /** The output of {@code schism shrink}, relative to a run directory. */
     private static final String STEPS = "shrunk/steps.md";
 
     private static final String PICTURE = "picture.svg";
 
-    /** The kinds among these runs: the new and unknown ones first, the accepted ones last. */
+    /** Groups the failing runs by kind: new and unrecognized kinds first, accepted ones last. */
     static List<FailureKind> of(
             Path folder, List<NightRun> runs, Map<String, String> firstSeen, List<String> accepted) {
         Map<String, List<NightRun>> failures = runs.stream()
@@ -78,7 +78,7 @@ record FailureKind(
         return before.isEmpty();
     }
 
-    /** The known bug that this is; empty for any other failure. */
+    /** Returns the id of the matching known bug, or an empty string. */
     String bug() {
         return clearest.explanation().bug();
     }
@@ -87,7 +87,7 @@ record FailureKind(
         return clearest.explanation().cause();
     }
 
-    /** What is known about the bug, in sentences. */
+    /** Describes the known bug and its workaround. */
     String known() {
         NightRun.Explanation known = clearest.explanation();
         return "This is the known bug " + known.bug() + (accepted ? ", which nightly.yaml accepts" : "") + ": "
@@ -119,7 +119,7 @@ record FailureKind(
         return NightReport.report(clearest);
     }
 
-    /** What {@code schism shrink} found for one of these runs; empty when it was not tried. */
+    /** Returns the steps that {@code schism shrink} found for one of these runs; empty if none was shrunk. */
     private static String steps(Path folder, List<NightRun> same) {
         for (NightRun run : same) {
             Path steps = folder.resolve(run.directory()).resolve(STEPS);
@@ -134,7 +134,7 @@ record FailureKind(
         return "";
     }
 
-    /** The drawing of the contradiction as the address of an image; empty when there is none. */
+    /** Returns the diagram of the violation as a data URI; empty if there is none. */
     private static String picture(Path folder, NightRun run) {
         Path picture = folder.resolve(run.directory()).resolve(PICTURE);
         try {
@@ -142,7 +142,7 @@ record FailureKind(
                     ? ""
                     : SvgImage.address(Files.readString(picture)).orElse("");
         } catch (IOException e) {
-            return ""; // the report of the run has it, too
+            return ""; // optional: the run's report also shows it
         }
     }
 }

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** A night for programs: the summary of a build, JUnit XML, and metrics. */
+/** Exports a campaign as a Markdown build summary, JUnit XML and Prometheus metrics. */
 final class NightFiles {
     private NightFiles() {}
 
-    /** A summary in GitHub's Markdown. */
+    /** Returns a summary in GitHub-flavoured Markdown. */
     static String markdown(NightReport night) {
         StringBuilder text = new StringBuilder("## " + Headline.glyph(night.verdict()) + " Nightly campaign "
                 + night.day() + ": " + night.verdict().word() + "\n\n" + plain(night.reason()) + ".\n");
@@ -44,7 +44,7 @@ final class NightFiles {
         return text.append("\n" + plain(night.coverage()) + "\n").toString();
     }
 
-    /** All runs as JUnit XML. The canary is a test that passes when it was found invalid. */
+    /** Returns all runs as JUnit XML. The canary's test case passes if the canary run was invalid. */
     static String junit(NightReport night) {
         List<JunitXml.Case> cases = new ArrayList<>();
         Set<String> accepted = night.kinds().stream()
@@ -78,7 +78,7 @@ final class NightFiles {
     }
 
     /**
-     * Metrics in Prometheus' text format, for the textfile collector of its node exporter.
+     * Returns metrics in the Prometheus text format, for the node exporter's textfile collector.
      *
      * @see <a href="https://prometheus.io/docs/instrumenting/exposition_formats/">Exposition formats</a>
      */

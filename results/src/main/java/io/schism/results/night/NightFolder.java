@@ -23,12 +23,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The folder of one night: {@code RUNS/night/2026-12-17/}, with {@code night.jsonl}, a line for each run, the runs themselves, and what is written about
- * them. Everything in it is found by relative paths, so it can be moved and kept as a whole. Used by one process at a time.
+ * The directory of one campaign, such as {@code RUNS/night/2026-12-17/}. It holds {@code night.jsonl} (one line per
+ * run), the runs and the reports. All paths in it are relative, so it can be moved or archived. Only one process may
+ * use it at a time.
  */
 public final class NightFolder {
     private static final String NIGHTS = "night";
-    /** What begins in the small hours belongs to the night of the day before. */
+    /** The hour before which a campaign belongs to the previous day. */
     private static final int NOON = 12;
 
     private final Path path;
@@ -37,7 +38,7 @@ public final class NightFolder {
         this.path = path;
     }
 
-    /** The night that began on this day, in this directory of runs; made when it is first written to. */
+    /** Returns the directory of the campaign that began on this day. It is created on the first write. */
     public static NightFolder of(Path runs, LocalDate day) {
         return new NightFolder(runs.toAbsolutePath()
                 .normalize()
@@ -45,17 +46,17 @@ public final class NightFolder {
                 .resolve(Objects.requireNonNull(day, "day").toString()));
     }
 
-    /** The folder of another night of the same day: {@code 2026-12-17-2}. */
+    /** Returns the directory of a further campaign on the same day: {@code 2026-12-17-2}. */
     public NightFolder another(int number) {
         return new NightFolder(path.resolveSibling(path.getFileName() + "-" + number));
     }
 
-    /** A folder of any name that holds a night or a part of one. */
+    /** Opens an arbitrarily named directory that holds a campaign or a part of one. */
     public static NightFolder at(Path folder) {
         return new NightFolder(folder.toAbsolutePath().normalize());
     }
 
-    /** The day to whose night a moment belongs: until noon to that of the day before. */
+    /** Returns the campaign day of an instant. Times before noon belong to the previous day. */
     public static LocalDate dayOf(Instant moment) {
         return LocalDateTime.ofInstant(moment, ZoneId.systemDefault())
                 .minusHours(NOON)
@@ -63,9 +64,9 @@ public final class NightFolder {
     }
 
     /**
-     * The day on which the night of these parts began.
+     * Returns the day of the campaign that these parts belong to.
      *
-     * @throws IllegalArgumentException when one holds no runs, or they are of different nights
+     * @throws IllegalArgumentException if a part has no runs, or the parts belong to different campaigns
      */
     public static LocalDate dayOf(List<Path> parts) {
         Map<LocalDate, Path> days = new LinkedHashMap<>();
@@ -86,14 +87,14 @@ public final class NightFolder {
         return days.keySet().iterator().next();
     }
 
-    /** All nights before this one, the newest first. */
+    /** Returns all campaigns before this one, newest first. */
     public List<NightFolder> earlier() {
         return in(Objects.requireNonNull(path.getParent())).stream()
                 .filter(night -> night.day().compareTo(day()) < 0)
                 .toList();
     }
 
-    /** All nights in this directory of runs, the newest first. */
+    /** Returns all campaigns in a runs directory, newest first. */
     public static List<NightFolder> all(Path runs) {
         return in(runs.resolve(NIGHTS));
     }
@@ -112,17 +113,17 @@ public final class NightFolder {
         }
     }
 
-    /** The folder itself. */
+    /** Returns the directory's path. */
     public Path path() {
         return path;
     }
 
-    /** The day on which the night began. */
+    /** Returns the day on which the campaign began. */
     public String day() {
         return String.valueOf(path.getFileName());
     }
 
-    /** Keeps other processes from making the same night. Ends with the process at the latest. */
+    /** An exclusive lock on the campaign. It is released on close or when the process exits. */
     public static final class Hold implements AutoCloseable {
         private final FileChannel file;
 
@@ -141,9 +142,9 @@ public final class NightFolder {
     }
 
     /**
-     * Takes the folder for this process alone.
+     * Locks the directory for this process.
      *
-     * @throws RunStoreException when another process has it
+     * @throws RunStoreException if it is already locked
      */
     public Hold hold() {
         Path file = path.resolve(".lock");
@@ -165,21 +166,21 @@ public final class NightFolder {
         try {
             return channel.tryLock() != null;
         } catch (OverlappingFileLockException here) {
-            return false; // another thread of this process has it
+            return false; // another thread of this process holds the lock
         }
     }
 
-    /** The runs so far, the oldest first. What a power failure tore is left out. */
+    /** Returns the runs so far, oldest first. Skips lines that a crash has truncated. */
     public List<NightRun> runs() {
         return JsonLines.read(path.resolve("night.jsonl"), NightRun.class);
     }
 
-    /** Remembers a run. */
+    /** Appends a run to {@code night.jsonl}. */
     public void add(NightRun run) {
         JsonLines.add(path.resolve("night.jsonl"), run);
     }
 
-    /** Writes a file of this folder as a whole. */
+    /** Writes a file in this directory atomically. */
     public void write(String name, String content) {
         try {
             Files.createDirectories(path);
@@ -189,7 +190,7 @@ public final class NightFolder {
         AtomicFile.write(path.resolve(name), content);
     }
 
-    /** Writes the page, and the files for build servers and monitoring. */
+    /** Writes the HTML report and the files for CI and monitoring. */
     public void write(NightReport report) {
         write("night.html", report.html());
         write("summary.md", NightFiles.markdown(report));

@@ -19,11 +19,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.commons.statistics.distribution.BetaDistribution;
 
-/** What a night found, as one judgement: kinds of failure, not single runs. Immutable. */
+/** The overall verdict of a campaign, with failures grouped by kind. Immutable. */
 public final class NightReport {
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
-    /** With what confidence a bound is stated. */
+    /** The significance level of the failure-rate bound. */
     private static final double DOUBT = 0.05;
 
     private final String day;
@@ -36,12 +36,12 @@ public final class NightReport {
     private final Comparisons comparisons;
 
     /**
-     * A report.
+     * Creates the report.
      *
-     * @param earlier the nights before
-     * @param coverage how much of what could be tried has been tried, as a sentence
-     * @param missing what should be here and is not, in words; then the night is not valid
-     * @param accepted the known bugs that do not make the night invalid
+     * @param earlier the earlier campaigns
+     * @param coverage a sentence on how much of the test matrix was covered
+     * @param missing a description of any missing runs, which prevent a valid verdict
+     * @param accepted the known bugs that do not make the campaign invalid
      */
     public NightReport(
             NightFolder night,
@@ -59,7 +59,7 @@ public final class NightReport {
         this.comparisons = new Comparisons(day, all, earlier);
     }
 
-    /** The kinds of failure that nobody knows and that nobody has made small, each by its clearest run. */
+    /** Returns the representative run of each new, unrecognized failure kind that has not been shrunk yet. */
     public List<NightRun> toShrink() {
         return kinds.stream()
                 .filter(kind ->
@@ -77,7 +77,10 @@ public final class NightReport {
         return run.directory().isEmpty() ? "" : run.directory() + "/report.html";
     }
 
-    /** Invalid when any run was; else unknown when one was, when one failed or is missing, or when the canary stayed green. */
+    /**
+     * Returns invalid if there is a failure that is not accepted. Otherwise returns unknown if a run was inconclusive
+     * or is missing, or if the canary was not detected.
+     */
     public Verdict verdict() {
         if (kinds.stream().anyMatch(kind -> !kind.accepted())) {
             return Verdict.INVALID;
@@ -87,7 +90,7 @@ public final class NightReport {
                 : Verdict.VALID;
     }
 
-    /** Whether a run that had to be invalid was; when several machines shared the night, on each of them. */
+    /** Returns whether the canary was detected on every machine that took part in the campaign. */
     boolean alive() {
         Map<String, List<NightRun>> machines = canaries.stream().collect(Collectors.groupingBy(NightRun::place));
         return !machines.isEmpty()
@@ -105,7 +108,7 @@ public final class NightReport {
         return day;
     }
 
-    /** All runs but the canaries. */
+    /** Returns all runs except the canaries. */
     List<NightRun> runs() {
         return runs;
     }
@@ -122,7 +125,7 @@ public final class NightReport {
         return coverage;
     }
 
-    /** The judgement in a sentence or two. */
+    /** Returns the reason for the verdict. */
     public String reason() {
         List<String> sentences = new ArrayList<>();
         List<FailureKind> broken =
@@ -169,12 +172,12 @@ public final class NightReport {
                 .collect(Collectors.joining(", "));
     }
 
-    /** What should be here and is not, in words. */
+    /** Describes the missing runs, if any. */
     Optional<String> missing() {
         return missing;
     }
 
-    /** What the runs that passed prove, one line for each workload in each place. */
+    /** Returns one row per workload and target without failures. */
     List<Green> green() {
         Map<String, List<NightRun>> groups = runs.stream()
                 .collect(Collectors.groupingBy(
@@ -193,16 +196,16 @@ public final class NightReport {
                 .toList();
     }
 
-    /** Runs of which none failed. */
+    /** The runs of one workload and target, none of which failed. */
     record Green(String place, String workload, long valid, long all) {
-        /** {@code 12}, or {@code 12 of 14} when two could not be decided. */
+        /** Returns {@code 12}, or {@code 12 of 14} if two runs were inconclusive. */
         String passed() {
             return valid == all ? Long.toString(valid) : valid + " of " + all;
         }
 
         /**
-         * The highest probability of a failure that still leaves these runs a chance of 5 % (Clopper and Pearson, "The use of confidence or fiducial
-         * limits", Biometrika 26(4), 1934). A run without a decision may have been a failure, so it counts as one.
+         * Returns the 95 % upper confidence bound on the failure rate (Clopper and Pearson, "The use of confidence or
+         * fiducial limits", Biometrika 26(4), 1934). Inconclusive runs count as failures.
          */
         String bound() {
             double most =
@@ -211,11 +214,11 @@ public final class NightReport {
         }
     }
 
-    /** Runs without a decision, by reason. */
+    /** Inconclusive runs with the same reason. */
     record Doubt(String reason, long times, String place, String report) {}
 
     List<Doubt> doubts() {
-        // Numbers differ from run to run where the reason is the same.
+        // Group reasons that differ only in their numbers.
         Function<NightRun, String> sort = run -> run.reason().replaceAll("\\d[\\d.,]*", "#");
         Map<String, List<NightRun>> groups =
                 undecided().stream().collect(Collectors.groupingBy(sort, LinkedHashMap::new, Collectors.toList()));
@@ -229,10 +232,10 @@ public final class NightReport {
                 .toList();
     }
 
-    /** A situation in which systems fail, and how often it occurred. */
+    /** A coverage item, with its total count and the number of runs in which it occurred. */
     record Exposure(String situation, long times, long runs) {}
 
-    /** What the runs were exposed to, all together; the most frequent first. */
+    /** Returns the coverage summed over all runs, most frequent item first. */
     List<Exposure> exposures() {
         Map<String, List<Double>> counted = new TreeMap<>();
         runs.forEach(run -> run.figures()
@@ -248,7 +251,7 @@ public final class NightReport {
                 .toList();
     }
 
-    /** One run in the list of all. */
+    /** A row in the table of all runs. */
     record Line(
             String clock,
             String verdict,
@@ -273,7 +276,7 @@ public final class NightReport {
         }
     }
 
-    /** {@code night.html}: one file that opens offline. */
+    /** Returns {@code night.html}, a self-contained page. */
     public String html() {
         return Page.plain("Nightly campaign " + day + ": " + verdict().word(), "night", this);
     }

@@ -27,22 +27,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a night: a line of {@code night.jsonl}. Immutable.
+ * One run of a campaign: a line of {@code night.jsonl}. Immutable.
  *
- * @param number its number in the plan of the night, from 1; 0 for a canary
- * @param place what was tested and where: {@code etcd 3.4.23, local}
- * @param workload what clients did
- * @param faults what was asked for, as {@code --faults} takes them
- * @param arguments the command line that repeats it, from the subcommand on
- * @param started when it began
- * @param milliseconds how long it took, set-up and checks included
- * @param verdict its verdict, or null when it ended without one
- * @param reason the reason of the verdict, or what went wrong
- * @param anomaly which promise was broken, and how: {@code replay: stale-read}, or which limit: {@code limit: p99}; empty when none was
- * @param directory where the run is, relative to the folder of the night; empty when there is none
- * @param figures what can be compared from night to night: see {@link #figures(CheckResult)}
- * @param happened those of the faults that were measured to have happened
- * @param explanation why it broke a promise, as far as that is known
+ * @param number its 1-based number in the campaign's plan; 0 for a canary
+ * @param place the target, that is, system and environment: {@code etcd 3.4.23, local}
+ * @param workload the workload name
+ * @param faults the requested faults, in {@code --faults} syntax
+ * @param arguments the command line that repeats the run, starting at the subcommand
+ * @param started the start time
+ * @param milliseconds the duration, including setup and checking
+ * @param verdict the verdict, or null if the run ended without one
+ * @param reason the reason for the verdict, or the error
+ * @param anomaly the checker and anomaly ({@code replay: stale-read}) or the exceeded limit ({@code limit: p99}); empty
+ *     if there is neither
+ * @param directory the run directory, relative to the campaign's; empty if there is none
+ * @param figures the metrics to compare across campaigns; see {@link #figures(CheckResult)}
+ * @param happened the requested faults that were verified
+ * @param explanation the cause of the violation, as far as it is known
  */
 public record NightRun(
         int number,
@@ -62,12 +63,12 @@ public record NightRun(
         @JsonProperty("verifiedFaults") List<String> happened,
         Explanation explanation) {
     /**
-     * Why a run broke a promise.
+     * The explanation of a violation.
      *
-     * @param cause what happened, in a sentence; empty when that is not known
-     * @param bug the known bug that this is, as {@code ./schism bugs} names it; empty for any other failure
-     * @param why why the failure was taken for this bug
-     * @param mend how to avoid the bug
+     * @param cause a description of the cause; empty if unknown
+     * @param bug the id of the matching known bug, as in {@code ./schism bugs}; otherwise empty
+     * @param why the reason that the failure matches this bug
+     * @param mend the workaround for the bug
      */
     public record Explanation(
             String cause,
@@ -77,22 +78,22 @@ public record NightRun(
         public static final Explanation NONE = new Explanation("", "", "", "");
     }
 
-    /** The word in place of a missing verdict. */
+    /** The stored value for a missing verdict. */
     private static final String FAILED = "failed";
 
-    /** Operations that took effect, per second. */
+    /** Successful operations per second. */
     static final String RATE = "okPerSecond";
-    /** The median of latencies, in milliseconds. */
+    /** The median latency, in milliseconds. */
     public static final String P50 = "p50Ms";
-    /** The 99th percentile of latencies, in milliseconds. */
+    /** The p99 latency, in milliseconds. */
     public static final String P99 = "p99Ms";
     /** The longest unavailability of reads or writes while a majority of the nodes was up, in milliseconds. */
     public static final String OUTAGE = "outageMs";
-    /** The share of calls that no node served although no fault touched them, from 0 to 1; missing when there were too few such calls. */
+    /** The fraction of calls unaffected by any fault that no node served; absent if there were too few such calls. */
     public static final String ERRORS = "errorsWithoutFault";
     /** Prefix of the metrics that count a coverage item; its id follows. */
     private static final String COVERAGE = "coverage.";
-    /** The same prefix in campaigns that were written before coverage items had ids. */
+    /** The prefix used by campaigns written before coverage items had ids. */
     private static final String LEGACY_COVERAGE = "exposed to ";
 
     public NightRun {
@@ -105,7 +106,7 @@ public record NightRun(
         Objects.requireNonNull(explanation, "explanation");
     }
 
-    /** The same run where another folder holds it. */
+    /** Returns a copy with another target and directory, for merging campaigns. */
     public NightRun at(String otherPlace, String otherDirectory) {
         return new NightRun(
                 number,
@@ -128,17 +129,17 @@ public record NightRun(
         return Duration.ofMillis(milliseconds);
     }
 
-    /** Whether it had to be invalid, to prove that the night can find something. */
+    /** Returns whether this is a canary: a run with a seeded bug, which verifies that the campaign can detect bugs. */
     public boolean canary() {
         return number == 0;
     }
 
-    /** Whether a promise or a limit was broken that the night must answer for. */
+    /** Returns whether the run violated a guarantee or exceeded a limit. False for a canary. */
     public boolean broke() {
         return !anomaly.isEmpty() && !canary();
     }
 
-    /** What a verdict says that can be compared from night to night. */
+    /** Extracts the metrics to compare across campaigns from a run's result. */
     public static Map<String, Double> figures(@Nullable CheckResult result) {
         Map<String, Double> figures = new HashMap<>();
         StatisticsFigures.in(result).ifPresent(counted -> {
@@ -170,7 +171,10 @@ public record NightRun(
         }
     }
 
-    /** The verdict in a word; {@code failed} when there is none. What a canary must be is no failure, so that has words of its own. */
+    /**
+     * Returns the verdict's id, or {@code failed} if there is none. A canary is expected to be invalid, so it reports
+     * {@code found} or {@code missed}.
+     */
     public String word() {
         if (canary() && verdict == Verdict.INVALID) {
             return "found";
@@ -181,7 +185,7 @@ public record NightRun(
         return verdict == null ? FAILED : verdict.word();
     }
 
-    /** The reason of the verdict; of a canary, what it says about the night. */
+    /** Returns the reason for the verdict or, for a canary, what its result means for the campaign. */
     public String outcome() {
         return switch (word()) {
             case "found" -> "its stale reads were detected, as expected, so this campaign can find bugs";
@@ -204,7 +208,7 @@ public record NightRun(
         }
     }
 
-    /** What runs that failed in the same way have in common: system, version and settings, the checker and the anomaly, and the known bug. */
+    /** Returns the key that groups equivalent failures: target, checker, anomaly and known bug. */
     public String kind() {
         return place + ", " + anomaly + (explanation.bug().isEmpty() ? "" : ", " + explanation.bug());
     }

@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTML file that contains everything it needs: a filled template, styles, scripts and data. Its content security policy allows only its
- * own styles and scripts, by their hashes. Text from a tested system therefore cannot load or run anything.
+ * Builds a self-contained HTML page from a template, styles, scripts and data. Its content security policy allows only
+ * its own styles and scripts, by hash, so text from the system under test cannot load or run anything.
  */
 public final class Page {
     private static final String D3 = "/META-INF/resources/webjars/d3/7.9.0/dist/d3.min.js";
@@ -31,36 +31,36 @@ public final class Page {
     private Page() {}
 
     /**
-     * A page with charts.
+     * Renders a page with run charts.
      *
-     * @param title title of the window
-     * @param template name of the template, without {@code .mustache}
-     * @param model what the template prints; every value is escaped, and a name that it lacks is an error
-     * @param data what the scripts draw, as JSON values
+     * @param title the window title
+     * @param template the template name, without {@code .mustache}
+     * @param model the template's model; every value is escaped, and a missing name is an error
+     * @param data the data for the scripts, as JSON values
      */
     public static String withCharts(
             String title, String template, Object model, Map<String, ? extends @Nullable Object> data) {
         return withData(title, template, model, data, "cluster.js", "timeline.js", "charts.js");
     }
 
-    /** A page that compares many runs; takes the same parameters. */
+    /** Renders a page with trend charts. The parameters are those of {@link #withCharts}. */
     public static String withTrend(
             String title, String template, Object model, Map<String, ? extends @Nullable Object> data) {
         return withData(title, template, model, data, "trend.js");
     }
 
-    /** A page about the time-outs of a cluster; takes the same parameters. */
+    /** Renders a page with timeout-tuning charts. The parameters are those of {@link #withCharts}. */
     public static String withTimeouts(
             String title, String template, Object model, Map<String, ? extends @Nullable Object> data) {
         return withData(title, template, model, data, "tune.js");
     }
 
-    /** A page without scripts. */
+    /** Renders a page without scripts. */
     public static String plain(String title, String template, Object model) {
         return assemble(title, fill(template, model), List.of());
     }
 
-    /** What the template prints, and nothing else, such as a drawing for a file of its own. */
+    /** Renders only the template, without the surrounding page, for example for a standalone SVG. */
     public static String fill(String template, Object model) {
         return TEMPLATES.compile(own(template + ".mustache")).execute(model);
     }
@@ -80,8 +80,8 @@ public final class Page {
     }
 
     /**
-     * JSON that is safe inside a {@code <script>} element. In JSON, {@code <} occurs only in strings. Escaping it keeps the meaning and
-     * leaves no {@code </script>} or {@code <!--} for the HTML parser to find.
+     * Returns JSON that is safe inside a {@code <script>} element. In JSON, {@code <} occurs only in strings, so
+     * escaping it preserves the meaning and hides {@code </script>} and {@code <!--} from the HTML parser.
      */
     private static String embedded(Map<String, ? extends @Nullable Object> data) {
         return Json.line(data)
@@ -121,7 +121,7 @@ public final class Page {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;");
     }
 
-    /** A text file of this package. */
+    /** Reads a text resource of this package. */
     private static String own(String name) {
         return read("/io/schism/results/page/" + name);
     }

@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The data for {@code charts.js}. Its size does not depend on the length of the history: points are sampled and calls are counted per slice of time. */
+/**
+ * The data for {@code charts.js}. Its size is bounded, because points are sampled and calls are counted per time slice.
+ */
 final class ChartData {
     private static final int MOST_INTERVALS = 120;
     private static final int FEWEST_INTERVALS = 20;
     private static final int CALLS_IN_AN_INTERVAL = 10;
-    /** Calls are counted in parts of an interval, so that there is more to see where a reader zooms in. */
+    /** The number of slices per interval. Counting per slice gives more detail when the reader zooms in. */
     private static final int SLICES = 10;
 
     private static final long[] NICE_MILLIS = {10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000};
@@ -43,7 +45,7 @@ final class ChartData {
         return calls.isEmpty();
     }
 
-    /** The length of the interval of each quantile, in nanoseconds. */
+    /** Returns the length of the interval over which percentiles are computed, in nanoseconds. */
     long interval() {
         return interval;
     }
@@ -75,7 +77,7 @@ final class ChartData {
         return object;
     }
 
-    /** That not all points are drawn, as a sentence; empty when they are. */
+    /** Returns a note that the points are sampled, or an empty string if all are drawn. */
     String sampled() {
         long drawn = 0;
         for (RecordedCall.Ending ending : RecordedCall.Ending.values()) {
@@ -107,7 +109,7 @@ final class ChartData {
         return counts;
     }
 
-    /** For each interval with a success: its number, then p50, p95 and p99 of the latencies, in microseconds. */
+    /** Returns the index and the p50, p95 and p99 latency in microseconds of each interval with a successful call. */
     private List<long[]> quantiles() {
         List<List<Long>> latencies = new ArrayList<>();
         for (int i = 0; i <= end / interval; i++) {
@@ -135,7 +137,7 @@ final class ChartData {
         return sorted[Math.min(sorted.length - 1, (int) Math.ceil(quantile * sorted.length) - 1)];
     }
 
-    /** For each node, the numbers of calls that it answered and of other completions in each slice. */
+    /** Counts the served calls and the other completions per node and slice. */
     private List<Map<String, Object>> nodes() {
         List<Map<String, Object>> nodes = new ArrayList<>();
         for (String node : !info.knowsNodes() ? List.<String>of() : info.nodes()) {
@@ -163,7 +165,7 @@ final class ChartData {
         return object;
     }
 
-    /** Long enough for some calls in each, because quantiles and rates of two calls are noise. */
+    /** Chooses an interval that holds several calls, because percentiles and rates of very few calls are noise. */
     private static long interval(long end, int calls) {
         int intervals = Math.max(FEWEST_INTERVALS, Math.min(MOST_INTERVALS, calls / CALLS_IN_AN_INTERVAL));
         for (long millis : NICE_MILLIS) {

@@ -6,23 +6,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The result of one checker, as the template prints it.
+ * The template model for one checker's result.
  *
- * @param name name of the checker, after those that contain it: {@code independent / linearizable}
- * @param glyph the verdict as a sign
- * @param details further figures
+ * @param name the checker's name, prefixed by its parents: {@code independent / linearizable}
+ * @param glyph the verdict as a symbol
+ * @param details the checker's details
  */
 record CheckerSection(String name, String verdict, String glyph, String reason, DetailTree details) {
     private static final int MOST = 60;
 
-    /** True when there are further figures. */
+    /** Returns whether the checker reported any details. */
     boolean hasDetails() {
         return details.object();
     }
 
     /**
-     * The checkers, at most {@value #MOST}. One that is not valid is followed by its parts, worst first; one that is valid says in its own sentence
-     * what its parts found.
+     * Returns at most {@value #MOST} sections. A result that is not valid is followed by its parts, worst first. The
+     * parts of a valid result are omitted, because its reason summarizes them.
      */
     static List<CheckerSection> of(List<CheckResult> checkers) {
         List<CheckerSection> sections = new ArrayList<>();

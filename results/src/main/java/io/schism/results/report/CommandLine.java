@@ -5,7 +5,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** A command as it is typed into a POSIX shell. */
+/** Formats commands for a POSIX shell. */
 public final class CommandLine {
     /** A subcommand with the options and name-like arguments around it; the next plain word ends it. */
     private static final Pattern EMBEDDED = Pattern.compile(
@@ -15,7 +15,7 @@ public final class CommandLine {
 
     private CommandLine() {}
 
-    /** Quotes what a shell would take apart. */
+    /** Joins the arguments, quoting those that contain shell metacharacters. */
     public static String of(List<String> words) {
         return words.stream().map(CommandLine::quote).collect(Collectors.joining(" "));
     }

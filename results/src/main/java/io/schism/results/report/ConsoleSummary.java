@@ -20,11 +20,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The summary of a run on the terminal: the verdict, its reason, in a few lines what happened, and what to do next. Everything else is in the
- * report.
+ * The console summary of a run: the verdict, its reason, key metrics and the commands to run next. The HTML report has
+ * the rest.
  */
 public final class ConsoleSummary {
-    /** A detail of a checker with figures that a user wants to see after every run, as a sentence. */
+    /** The key of a checker detail that holds a one-sentence summary to print after every run. */
     private static final String IN_SHORT = "summary";
 
     private static final int INDENT = 8;
@@ -41,10 +41,10 @@ public final class ConsoleSummary {
     }
 
     /**
-     * The summary, several lines, each ended by a newline.
+     * Returns the summary. Every line ends with a newline.
      *
-     * @param directory where the run is kept, as the user wrote it
-     * @param colours whether to use colours
+     * @param directory the run directory, as the user typed it
+     * @param colours whether to use ANSI colours
      */
     public static String of(RunRecord run, String directory, boolean colours) {
         ConsoleSummary summary = new ConsoleSummary(colours);
@@ -55,10 +55,10 @@ public final class ConsoleSummary {
     }
 
     /**
-     * For the message of a failed test: of an invalid run the counterexample and where the report is; of any other the whole summary, because what
-     * went wrong may stand in any part of it.
+     * Returns the message for a failed test. For an invalid run, this is the counterexample and the report's path. For
+     * any other run it is the whole summary, because the problem may appear in any section.
      *
-     * @param directory where the run is kept
+     * @param directory the run directory
      */
     public static String ofFailure(RunRecord run, String directory) {
         if (run.result() == null || run.result().verdict() != Verdict.INVALID) {
@@ -264,7 +264,7 @@ public final class ConsoleSummary {
         command("repeat", "the same test with seed = " + info.seed());
     }
 
-    /** The name, then the words, wrapped in their own column. */
+    /** Prints a label, followed by text that is wrapped in its own column. */
     private void paragraph(String name, String words, String mark) {
         StringBuilder line = new StringBuilder();
         String before = name;
@@ -285,7 +285,7 @@ public final class ConsoleSummary {
                 .append('\n');
     }
 
-    /** Not wrapped, so that it can be copied. */
+    /** Prints a command without wrapping, so that it can be copied. */
     private void command(String name, String command) {
         text.append(pad(name)).append(marked(BOLD, printable(command))).append('\n');
     }

@@ -14,31 +14,31 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The details of a checker as a tree for the template: a text, or named branches, or a table. The other members are empty.
+ * The template model for a checker's details. A node is a text, an object or a table; the other components are empty.
  *
- * @param text a simple value
+ * @param text a scalar value
  * @param branches the members of an object
- * @param head the names of a table's columns
- * @param lines the rows of the table
+ * @param head the column names of a table
+ * @param lines the rows of a table
  */
 record DetailTree(String text, List<Branch> branches, List<String> head, List<List<String>> lines) {
     private static final int MOST_LINES = 200;
     private static final int DEEPEST = 6;
     private static final Pattern UNIT = Pattern.compile("(?<=.)(Nanos|Millis|Ms|[-_](nanos|millis|ms))$");
 
-    /** A named part. */
+    /** A member of an object. */
     record Branch(String name, DetailTree tree) {}
 
     static DetailTree of(Map<String, ? extends @Nullable Object> details) {
         return tree(details, "", 0);
     }
 
-    /** True when this is a table. */
+    /** Returns whether this node is a table. */
     boolean table() {
         return !head.isEmpty();
     }
 
-    /** True when this has named parts. */
+    /** Returns whether this node is an object. */
     boolean object() {
         return !branches.isEmpty();
     }
@@ -93,13 +93,13 @@ record DetailTree(String text, List<Branch> branches, List<String> head, List<Li
         return OperationText.value(value);
     }
 
-    /** What the name of a number, or of an object with numbers, says of their unit: {@code Ms}. */
+    /** Returns the unit suffix of a key, such as {@code Ms}, or an empty string. */
     private static String unit(String name) {
         Matcher unit = UNIT.matcher(name);
         return unit.find() ? unit.group() : "";
     }
 
-    /** {@code longestOutageNanos} → {@code longest outage}. */
+    /** Converts a key to a label: {@code longestOutageNanos} → {@code longest outage}. */
     private static String words(String name) {
         return UNIT.matcher(name)
                 .replaceFirst("")

@@ -11,17 +11,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The verdict on any history, with its evidence drawn, as one page that opens offline: {@code ./schism check FILE --report out.html}. */
+/**
+ * A self-contained page with the verdict and evidence for any history, written by {@code ./schism check FILE --report
+ * out.html}.
+ */
 public final class EvidencePage {
     private static final int MOST_AROUND = 1000;
 
     private EvidencePage() {}
 
     /**
-     * The page, under 2 MB whatever the length of the history.
+     * Renders the page, which stays under 2 MB for any history.
      *
-     * @param name the file of the history
-     * @param command the command that repeats the check, word by word; may be empty
+     * @param name the history's file name
+     * @param command the command that repeats the check, split into arguments; may be empty
      */
     public static String html(String name, History history, CheckResult result, List<String> command) {
         EvidenceSections evidence =
@@ -44,7 +47,7 @@ public final class EvidencePage {
         return Page.withCharts(model.headline().verdict() + ": " + name, "evidence-page", model, data);
     }
 
-    /** What {@code evidence-page.mustache} prints. */
+    /** The model for {@code evidence-page.mustache}. */
     private record Model(
             Headline headline,
             String heading,

@@ -22,25 +22,25 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One piece of evidence, as the template prints it. Members that do not apply are empty.
+ * The template model for one piece of evidence. Components that do not apply are empty.
  *
- * @param anchor its id in the page
- * @param folded whether it repeats what an earlier one shows, so that only its sentence is in sight
- * @param checker the checker that found it
- * @param title the anomaly
- * @param message the violation, in one sentence
- * @param explanation the whole argument, if it says more than the contradiction
- * @param facts further details of the checker
- * @param image address of the checker's own drawing
- * @param imageTrouble why that drawing is missing
- * @param timeline id of the drawing of the operations
- * @param timelineSentence what the drawing shows
- * @param operations rows of the table of operations
- * @param operationsLeftOut how many operations are not in the table
- * @param surroundings id of the drawing of the operations around the evidence
- * @param surroundingsSentence what that drawing shows
- * @param lines lines of the history that hold the evidence
- * @param moment when the contradiction was complete, in nanoseconds since the start of the run; -1 when unknown
+ * @param anchor the element id in the page
+ * @param folded whether the section is collapsed, because an earlier one is from the same checker
+ * @param checker the checker that found the violation
+ * @param title the anomaly's name
+ * @param message the violation in one sentence, without the anomaly's name
+ * @param explanation the full explanation, if it adds to the message
+ * @param facts the checker's other details
+ * @param image the checker's own diagram as a data URI
+ * @param imageTrouble the reason that this diagram is missing
+ * @param timeline the id of the timeline of the operations involved
+ * @param timelineSentence the caption of that timeline
+ * @param operations the rows of the operations table
+ * @param operationsLeftOut the number of operations omitted from the table
+ * @param surroundings the id of the timeline of the surrounding operations
+ * @param surroundingsSentence the caption of that timeline
+ * @param lines the history indices of the evidence
+ * @param moment the time of the violation in nanoseconds since the start of the run, or -1 if unknown
  */
 record EvidenceSection(
         String anchor,
@@ -66,22 +66,22 @@ record EvidenceSection(
     private static final int MOST_LINES_NAMED = 12;
     private static final int MOST_STATES = 4;
 
-    /** True when the checker gave further details. */
+    /** Returns whether the checker reported other details. */
     boolean hasFacts() {
         return facts.object();
     }
 
-    /** Whether the details only name again what the sentence and the drawing show, so that they are folded away. */
+    /** Returns whether the details merely repeat the message and the timeline, and can be collapsed. */
     boolean minor() {
         return facts.branches().stream().noneMatch(branch -> branch.tree().table());
     }
 
-    /** False when the evidence is not in the history but in other observations of the run. */
+    /** Returns false if the evidence comes from other observations than the history. */
     boolean hasOperations() {
         return !operations.isEmpty();
     }
 
-    /** The run around a piece of evidence, and how many operations around it to show. */
+    /** The run that the evidence belongs to, and the maximum number of surrounding operations to show. */
     record Context(
             History history,
             List<FaultWindow> faults,
@@ -136,12 +136,12 @@ record EvidenceSection(
                 evidence.completedAt().orElse(-1));
     }
 
-    /** The operation at which the contradiction was complete, where the checker names it. */
+    /** Returns the index of the offending operation, if the checker identifies one. */
     private static Set<Long> failing(Evidence evidence) {
         return evidence.details().get("failing") instanceof Long index ? Set.of(index) : Set.of();
     }
 
-    /** What the argument calls the transactions of a cycle. */
+    /** Returns the names (T1, T2, …) that the explanation uses for the transactions of a cycle. */
     private static Map<Long, String> names(Evidence evidence) {
         Map<Long, String> names = new LinkedHashMap<>();
         EvidenceCalls.transactions(evidence.details()).forEach(index -> names.put(index, "T" + (names.size() + 1)));
@@ -156,7 +156,7 @@ record EvidenceSection(
         return id;
     }
 
-    /** The details that the drawings do not show. */
+    /** Returns the details that the timelines do not show. */
     private static Map<String, @Nullable Object> facts(Evidence evidence) {
         Map<String, @Nullable Object> facts = new LinkedHashMap<>(evidence.details());
         facts.keySet()

@@ -10,23 +10,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The evidence of a verdict, limited to what a person can read and what fits on a page of 2 MB.
+ * The evidence for a verdict, limited to a readable amount that fits in a 2 MB page.
  *
- * @param sections the pieces on the page
- * @param leftOut how many pieces are not, as a sentence; empty when there are none
- * @param drawings data of the drawings, by id
+ * @param sections the sections shown
+ * @param leftOut a sentence that counts the omitted evidence; empty if there is none
+ * @param drawings the timeline data, by id
  */
 record EvidenceSections(List<EvidenceSection> sections, String leftOut, Map<String, Object> drawings) {
     private static final int MOST = 12;
     private static final int MOST_OF_ONE_KIND = 3;
     private static final int MOST_IMAGES = 700_000;
 
-    /** True when something is shown. */
+    /** Returns whether there is any evidence to show. */
     boolean any() {
         return !sections.isEmpty();
     }
 
-    /** When the contradictions were complete, in nanoseconds since the start of the run. */
+    /** Returns the times of the violations, in nanoseconds since the start of the run. */
     List<Long> moments() {
         return sections.stream()
                 .map(EvidenceSection::moment)
@@ -52,7 +52,7 @@ record EvidenceSections(List<EvidenceSection> sections, String leftOut, Map<Stri
                 continue;
             }
             images += size;
-            // What one checker finds mostly has one cause, so its first finding is open and the others are a line each.
+            // One checker's violations usually share a cause, so expand only the first.
             boolean folded = sections.stream()
                     .anyMatch(
                             section -> section.checker().equals(found.checker().checker()));

@@ -11,17 +11,18 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verdict and its reason; every report begins with them.
+ * The verdict and its reason, which open every report.
  *
  * @param verdict {@code valid}, {@code invalid} or {@code unknown}
- * @param glyph the verdict as a sign, for those who cannot see the colour
- * @param meaning what the word means, for newcomers, and how far the trouble goes
- * @param reason the reason of the verdict
+ * @param glyph the verdict as a symbol, so that it does not depend on colour
+ * @param meaning an explanation of the verdict, and the extent of any violations
+ * @param reason the reason for the verdict
  */
 public record Headline(String verdict, String glyph, String meaning, String reason) {
-    /** A pass is weak when fewer than one operation in so many was served, or when nothing succeeded for more than this part of the run. */
+    /** A valid verdict is weak if fewer than one in this many operations was served. */
     private static final int FEW = 4;
 
+    /** A valid verdict is also weak if one outage lasted at least the run's duration divided by this. */
     private static final int LONG = 3;
 
     static Headline of(@Nullable CheckResult result) {
@@ -36,7 +37,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
                 result.reason());
     }
 
-    /** The same, with a warning when a pass proves little because nodes served few operations, or none for a long time. */
+    /** Returns a copy with a warning if the run is valid but served few operations or had a long outage. */
     Headline warned(RunFigures figures, @Nullable Double longestGapMillis) {
         OperationFigures all = figures.all();
         long served = all.ok() + all.refused();
@@ -50,7 +51,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
         return new Headline(verdict, glyph, meaning + words, reason);
     }
 
-    /** The results of the single checkers. */
+    /** Returns the results of the individual checkers. */
     static List<CheckResult> checkers(@Nullable CheckResult result) {
         if (result == null) {
             return List.of();
@@ -58,7 +59,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
         return result.parts().isEmpty() ? List.of(result) : result.parts();
     }
 
-    /** The verdict as a sign. */
+    /** Returns the verdict as a symbol. */
     public static String glyph(Verdict verdict) {
         return switch (verdict) {
             case VALID -> "✓";
@@ -75,7 +76,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
         };
     }
 
-    /** {@code  in 10 of 36 keys, first at 19.700 s}, as far as the first checker that convicts has counted. */
+    /** Describes the extent of the first invalid checker's violations: {@code  in 10 of 36 keys, first at 19.700 s}. */
     private static String extent(List<CheckResult> checkers) {
         CheckResult convicting = checkers.stream()
                 .filter(checker -> checker.verdict() == Verdict.INVALID)
@@ -95,7 +96,7 @@ public record Headline(String verdict, String glyph, String meaning, String reas
                     .sum();
             often = violations > 1 ? " " + Amounts.count(violations) + " times" : "";
         }
-        // Only some violations are shown; the first of those need not be the first of all.
+        // The evidence is a sample of the violations, so it may not include the earliest.
         String which = often.isEmpty() ? " " : details.containsKey(CheckResult.FIRST) ? ", first " : ", for example ";
         return often + (at.isEmpty() ? "" : which + at);
     }

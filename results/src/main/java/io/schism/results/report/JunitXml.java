@@ -10,19 +10,19 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Runs as JUnit XML for build servers. An invalid run is a failure; an unknown one is an error, never a pass. */
+/** Writes runs as JUnit XML for CI. An invalid run is a failure; an unknown run is an error, never a pass. */
 public final class JunitXml {
     private JunitXml() {}
 
     /**
-     * One run.
+     * One run as a test case.
      *
-     * @param group the class name of the test case: {@code schism.raft}
-     * @param name what was run: {@code register, partition+kill, seed 42}
-     * @param time how long it took
-     * @param verdict its verdict, or null when it crashed
-     * @param reason the reason of the verdict
-     * @param text details: the console summary
+     * @param group the test case's class name: {@code schism.ratis}
+     * @param name the test case's name: {@code register, partition+kill, seed 42}
+     * @param time the run's duration
+     * @param verdict the verdict, or null if the run crashed
+     * @param reason the reason for the verdict
+     * @param text the details, usually the console summary
      */
     public record Case(
             String group,
@@ -40,7 +40,7 @@ public final class JunitXml {
         }
     }
 
-    /** The whole file. */
+    /** Returns the XML document. */
     public static String of(String suite, List<Case> cases) {
         StringWriter text = new StringWriter();
         try {
@@ -98,7 +98,9 @@ public final class JunitXml {
         return String.format(Locale.ROOT, "%.3f", time.toMillis() / 1000.0);
     }
 
-    /** Replaces characters that XML 1.0 does not allow even when escaped (section 2.2); a tested system may return them. */
+    /**
+     * Replaces characters that XML 1.0 forbids even when escaped (section 2.2). The system under test may return them.
+     */
     private static String clean(String text) {
         StringBuilder clean = new StringBuilder(text.length());
         text.codePoints()

@@ -8,18 +8,21 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The points of a latency chart. If there are too many, each stretch of time keeps its slowest and its fastest call and two others. So the
- * outline of the cloud is exact, and the inside is a sample.
+ * Samples the points of the latency chart. If there are too many, each time bucket keeps its slowest call, its fastest
+ * call and two others, so the envelope stays exact.
  */
 final class LatencyPoints {
-    /** How many points to keep for each outcome. */
+    /** The maximum number of points per outcome. */
     static final int MOST = 4000;
 
     private static final int PER_STRETCH = 4;
 
     private LatencyPoints() {}
 
-    /** Four numbers for each point: time of completion and latency in microseconds, index of the function, process. */
+    /**
+     * Returns four numbers per point: completion time and latency in microseconds, index of the operation name, and
+     * process.
+     */
     static long[] of(List<RecordedCall> calls, List<String> functions) {
         List<RecordedCall> kept = thin(calls);
         long[] points = new long[kept.size() * 4];

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** {@code report.html}: one run on one page that opens offline. */
+/** Renders {@code report.html}, a self-contained page about one run. */
 public final class Report {
     private static final int MOST_AROUND = 80;
     private static final DateTimeFormatter WALL_CLOCK = DateTimeFormatter.ofPattern(
@@ -36,9 +36,9 @@ public final class Report {
     private Report() {}
 
     /**
-     * The page, under 2 MB whatever the length of the history.
+     * Renders the page, which stays under 2 MB for any history.
      *
-     * @param directory where the run is kept, as the user wrote it
+     * @param directory the run directory, as the user typed it
      */
     public static String html(RunRecord run, String directory) {
         RunInfo info = run.info();
@@ -90,14 +90,14 @@ public final class Report {
         return Page.withCharts(title, "report", model, data);
     }
 
-    /** The contradiction alone, as SVG for documents and issues; empty when the run has none. */
+    /** Returns the violation as a standalone SVG; empty if the run has none. */
     public static Optional<String> picture(RunRecord run) {
         return run.result() == null || run.result().verdict() != Verdict.INVALID
                 ? Optional.empty()
                 : RunDiagram.of(run, end(run)).picture();
     }
 
-    /** The last event of the run, in nanoseconds since its start. */
+    /** Returns the time of the run's last event, in nanoseconds since its start. */
     static long end(RunRecord run) {
         long operations = run.history().operations().stream()
                 .mapToLong(Operation::time)
@@ -109,7 +109,7 @@ public final class Report {
                 .reduce(operations, Math::max);
     }
 
-    /** What was undecided may only have lacked time. */
+    /** Suggests a larger budget for an unknown verdict, since the checker may have run out of time. */
     private static String moreTime(@Nullable CheckResult result) {
         return result != null && result.verdict() == Verdict.UNKNOWN ? " --budget 10m" : "";
     }
@@ -123,7 +123,7 @@ public final class Report {
                 + settings + (info.ended() == null ? ", unfinished" : "");
     }
 
-    /** What {@code report.mustache} prints. */
+    /** The model for {@code report.mustache}. */
     record Model(
             Headline headline,
             RunDiagram cluster,

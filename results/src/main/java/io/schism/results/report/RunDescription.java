@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** What happened in a run, in plain sentences. */
+/** Summarizes a run in sentences. */
 final class RunDescription {
     private RunDescription() {}
 
@@ -35,7 +35,7 @@ final class RunDescription {
         return sentences;
     }
 
-    /** What a reader must know before trusting the verdict: faults that were not proven, an unfinished run, notes. */
+    /** Returns the caveats to the verdict: unverified faults, an unfinished run, and notes. */
     static List<String> concerns(RunRecord run) {
         List<String> sentences = new ArrayList<>();
         run.faults().stream()

@@ -15,15 +15,15 @@ import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /**
- * Embeds an SVG drawing from a checker, which may contain text of the tested system. It becomes an image, because browsers run no scripts and
- * load nothing in images. It never becomes part of the page itself.
+ * Embeds a checker's SVG, which may contain text from the system under test. It is embedded as an image and never
+ * inlined, because browsers run no scripts and load no resources in images.
  */
 public final class SvgImage {
     private static final int LARGEST = 300_000;
 
     private SvgImage() {}
 
-    /** The address of the image, or empty when the text is not well-formed SVG or too large to be shown. */
+    /** Returns the image as a data URI; empty if the SVG is malformed or too large. */
     public static Optional<String> address(String svg) {
         if (svg.length() > LARGEST || !wellFormed(svg)) {
             return Optional.empty();

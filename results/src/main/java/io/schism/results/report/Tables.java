@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of the report's tables. Every member is text as the template prints it; a dash means unknown. */
+/** The rows of the report's tables, formatted for the template. A dash means unknown. */
 final class Tables {
     private static final String NONE = "–";
 
@@ -26,20 +26,20 @@ final class Tables {
 
     /** A name and its value. */
     record Setting(String name, String value) {
-        /** The settings that have a value. */
+        /** Returns the settings that have a value. */
         static List<Setting> of(Map<String, ? extends @Nullable Object> values) {
             List<Setting> settings = new ArrayList<>();
             values.forEach((name, value) -> {
                 if (value != null && !Set.of("", List.of(), Map.of()).contains(value)) {
                     String text = OperationText.value(value);
-                    settings.add(new Setting(name, text.replaceAll(",(?=\\S)", ", "))); // a line can break there
+                    settings.add(new Setting(name, text.replaceAll(",(?=\\S)", ", "))); // allows line breaks
                 }
             });
             return settings;
         }
     }
 
-    /** One call of a client. */
+    /** One client call. */
     record Call(
             String index,
             String process,
@@ -69,7 +69,7 @@ final class Tables {
         }
     }
 
-    /** The figures of all calls of one kind. */
+    /** The metrics of one operation. */
     record Figures(
             String f,
             String total,
@@ -107,7 +107,7 @@ final class Tables {
         }
     }
 
-    /** The errors of one kind; {@code byNode} has a cell for each node. */
+    /** One kind of error; {@code byNode} has a cell per node. */
     record Errors(String kind, String chip, String ending, List<String> byNode, String total) {
         private static final int MOST = 15;
 
@@ -196,7 +196,7 @@ final class Tables {
         }
     }
 
-    /** What the faults of one family cost. */
+    /** The downtime and recovery time for one fault family. */
     record Outage(
             String name,
             String faults,
@@ -204,7 +204,7 @@ final class Tables {
             String longestDowntime,
             String medianRecovery,
             String longestRecovery) {
-        /** A row for each family, then one for the time without any fault. */
+        /** Returns one row per family, followed by one for the time without an active fault. */
         static List<Outage> of(AvailabilityFigures availability) {
             List<Outage> rows = new ArrayList<>();
             availability

@@ -10,11 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Replaces files and links atomically: readers see the old or the new version, never a part. */
+/** Replaces files and links atomically: readers see the old or the new version, never a partial one. */
 public final class AtomicFile {
     private AtomicFile() {}
 
-    /** Replaces the file or makes it. */
+    /** Creates or replaces the file. */
     public static void write(Path file, String text) {
         Path temporary = file.resolveSibling("." + file.getFileName() + ".part");
         try {
@@ -35,7 +35,10 @@ public final class AtomicFile {
         }
     }
 
-    /** Points {@code link} at {@code target}. Does nothing if the file system has no links or the name belongs to something else. */
+    /**
+     * Points {@code link} at {@code target}. Does nothing if symbolic links are unsupported or another file has that
+     * name.
+     */
     static void link(Path link, Path target) {
         if (Files.exists(link) && !Files.isSymbolicLink(link)) {
             return;

@@ -15,11 +15,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code faults.jsonl}: a line for each {@link io.schism.nemesis.run.FaultEvent}. */
+/** Reads {@code faults.jsonl}, which has one line per {@link io.schism.nemesis.run.FaultEvent}. */
 final class FaultLog {
     private FaultLog() {}
 
-    /** A line as it is read. What its event does not tell is null or empty. */
+    /** A parsed line. Fields that do not apply to its event are null or empty. */
     record Told(
             long id,
             String event,
@@ -54,7 +54,7 @@ final class FaultLog {
     private static FaultWindow window(List<Told> lines) {
         Map<String, Told> events = new HashMap<>();
         lines.forEach(line -> events.put(line.event, line));
-        // The last line tells best whom it hit: a plan says "partition one".
+        // Only later lines name the actual targets; the plan has just "partition one".
         Told last = lines.get(lines.size() - 1);
         Told begun = events.get("begun");
         Told evidence = events.get("evidence");

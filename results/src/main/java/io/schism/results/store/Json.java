@@ -35,8 +35,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records, maps and lists as JSON, with durations in nanoseconds. Integers in maps are {@link Long}, like those in the values of operations and results. What a record has and a file
- * has not is empty, null or zero; what only the file has, because a later version wrote it, is left out. Safe for several threads.
+ * Converts records, maps and lists to and from JSON. Durations are written in nanoseconds. Integers in maps are read as
+ * {@link Long}, as in operations and results. Missing properties become empty, null or zero; unknown ones, such as
+ * those from a later version, are ignored. Thread-safe.
  */
 public final class Json {
     private static final JsonSetter.Value EMPTY = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
@@ -60,27 +61,27 @@ public final class Json {
 
     private Json() {}
 
-    /** On one line. */
+    /** Serializes a value on one line. */
     public static String line(@Nullable Object value) {
         return write(MAPPER, value);
     }
 
-    /** Indented, for files that people open. */
+    /** Serializes a value with indentation. */
     public static String indented(@Nullable Object value) {
         return write(INDENTED, value);
     }
 
     /**
-     * The object in this text.
+     * Parses a JSON object.
      *
-     * @throws JsonProcessingException when the text is not one JSON object
+     * @throws JsonProcessingException if the text is not a single JSON object
      */
     public static Map<String, @Nullable Object> object(String text) throws JsonProcessingException {
         Map<String, @Nullable Object> object = MAPPER.readValue(text, OBJECT);
         return object == null ? Map.of() : object;
     }
 
-    /** The record in this text; empty when there is none, as in a line that a crash has torn. */
+    /** Parses a record; empty if the text is malformed, for example a line truncated by a crash. */
     public static <T> Optional<T> read(String text, Class<T> type) {
         try {
             return Optional.ofNullable(MAPPER.treeToValue(upgraded(text, type), type));
@@ -89,15 +90,15 @@ public final class Json {
         }
     }
 
-    /** The record that has these members. */
+    /** Converts a map to a record. */
     public static <T> T convert(Map<String, ? extends @Nullable Object> members, Class<T> type) {
         return MAPPER.convertValue(members, type);
     }
 
     /**
-     * The record in this text.
+     * Parses a record and requires all of its properties.
      *
-     * @throws JsonProcessingException when there is none, or when it lacks a member
+     * @throws JsonProcessingException if the text is malformed or lacks a property
      */
     static <T> T whole(String text, Class<T> type) throws JsonProcessingException {
         T record = MAPPER.readerFor(type)

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Records or maps in a file, one a line. A line is with the operating system when {@link #append} or {@link #add} returns. Safe for several
- * threads.
+ * A JSON Lines file. Each line is flushed to the operating system before {@link #append} or {@link #add} returns.
+ * Thread-safe.
  */
 public final class JsonLines implements Closeable {
     private final BufferedWriter writer;
 
-    /** Opens the file, or makes it. */
+    /** Opens the file for appending, creating it if necessary. */
     public JsonLines(Path file) {
         try {
             this.writer = Files.newBufferedWriter(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -28,7 +28,7 @@ public final class JsonLines implements Closeable {
         }
     }
 
-    /** The records in the lines of a file. A line that a crash has torn is left out; no file is an empty list. */
+    /** Reads all records, skipping lines truncated by a crash. Returns an empty list if the file is missing. */
     public static <T> List<T> read(Path file, Class<T> type) {
         if (!Files.isRegularFile(file)) {
             return List.of();
@@ -42,7 +42,7 @@ public final class JsonLines implements Closeable {
         }
     }
 
-    /** Adds one line to a file that nobody else writes. A torn last line does not take it with it. */
+    /** Appends one line to a file that has no other writer. Starts a new line if the last one is truncated. */
     public static void add(Path file, Object line) {
         try {
             Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()));
@@ -61,7 +61,11 @@ public final class JsonLines implements Closeable {
         }
     }
 
-    /** Writes one line, or throws an {@link UncheckedIOException} when the disk does not take it. */
+    /**
+     * Appends one line.
+     *
+     * @throws UncheckedIOException if the write fails
+     */
     public synchronized void append(Object line) {
         try {
             writer.write(Json.line(line));

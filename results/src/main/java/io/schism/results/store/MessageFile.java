@@ -16,9 +16,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Reads {@code messages.jsonl}: every message that the harness carried for the nodes, one a line. It can be much larger than memory. */
+/**
+ * Reads {@code messages.jsonl}, which has one line per message that the harness routed. The file may not fit in memory.
+ */
 final class MessageFile {
-    /** More would make the page slow. */
+    /** The maximum number of messages returned. More would slow down the page. */
     private static final int MOST = 1500;
 
     private static final Pattern LINE = Pattern.compile(
@@ -29,7 +31,7 @@ final class MessageFile {
 
     private MessageFile() {}
 
-    /** The messages between nodes that were sent nearest to a moment. No file is no traffic. */
+    /** Returns the messages between nodes that were sent closest to the given time; none if the file is missing. */
     static Traffic near(Path file, long moment) {
         if (!Files.isRegularFile(file)) {
             return Traffic.NONE;
@@ -59,8 +61,8 @@ final class MessageFile {
     }
 
     /**
-     * When the last answer came before the wrong one of the first contradiction. What went wrong between the nodes lies about there; the wrong answer itself
-     * may be a final read much later.
+     * Returns the time of the last response before the offending one in the first violation. The bug usually occurs
+     * around then, whereas the offending response may be a much later final read.
      */
     static OptionalLong contradicted(CheckResult result) {
         return evidence(result)

@@ -9,14 +9,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads {@code replicas.jsonl}: what nodes said of themselves, one answer a line, in the order in which they came. */
+/** Reads {@code replicas.jsonl}, which has one line per node status response, in arrival order. */
 public final class ObservationLog {
     private ObservationLog() {}
 
     /**
-     * Reads a file back. A last line that a crash has torn is left out.
+     * Reads all observations, skipping a last line truncated by a crash.
      *
-     * @throws MalformedHistoryException when another line cannot be read; the message names file and line
+     * @throws MalformedHistoryException if any other line is malformed; the message names the file and line
      */
     public static List<Observation> read(Path file) throws IOException {
         List<String> lines = Files.readAllLines(file);

@@ -18,8 +18,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code roles.jsonl}: when nodes took which role in which term, one change a line, in the order in which the harness learnt of them. At the end, a line for
- * each node says how many snapshots it installed, where its log tells.
+ * Reads and writes {@code roles.jsonl}, which has one line per role change, in the order observed. It ends with the
+ * number of snapshots that each node installed, if the node's log reports it.
  */
 public final class RoleLog implements AutoCloseable {
     private record Line(
@@ -36,17 +36,17 @@ public final class RoleLog implements AutoCloseable {
         this.lines = lines;
     }
 
-    /** Opens the file, or makes it. */
+    /** Opens the file for appending, creating it if necessary. */
     public static RoleLog create(Path file) {
         return new RoleLog(new JsonLines(file));
     }
 
-    /** Appends one change; its moment is known. */
+    /** Appends a role change whose exact time is known. */
     public void append(String node, long time, Role role, long term) {
         lines.append(new Line(time, node, role, term, null));
     }
 
-    /** Appends how many snapshots a node has installed during the run. */
+    /** Appends the number of snapshots that a node installed during the run. */
     public void snapshots(String node, long time, long installed) {
         lines.append(new Line(time, node, null, 0, installed));
     }
@@ -56,7 +56,7 @@ public final class RoleLog implements AutoCloseable {
         lines.close();
     }
 
-    /** The changes in order of time. A line that a crash has torn is left out; no file is an empty list. */
+    /** Returns the role changes in chronological order, skipping truncated lines; empty if the file is missing. */
     public static List<RoleChange> read(Path file) {
         return JsonLines.read(file, Line.class).stream()
                 .filter(line -> line.snapshots == null)
@@ -65,7 +65,7 @@ public final class RoleLog implements AutoCloseable {
                 .toList();
     }
 
-    /** How many snapshots the nodes installed, or null when nobody counted. */
+    /** Returns the total number of installed snapshots, or null if it was not recorded. */
     static @Nullable Long snapshots(Path file) {
         return JsonLines.read(file, Line.class).stream()
                 .map(Line::snapshots)
@@ -74,7 +74,10 @@ public final class RoleLog implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** The changes between the answers that nodes gave when they were asked: less exact, but any system that answers has them. */
+    /**
+     * Infers role changes from successive status responses. This is less precise than parsing node logs, but works for
+     * any system that reports its status.
+     */
     static List<RoleChange> between(Path answers) {
         if (!Files.isRegularFile(answers)) {
             return List.of();
@@ -96,7 +99,7 @@ public final class RoleLog implements AutoCloseable {
                 }
             }
         } catch (IOException | MalformedHistoryException e) {
-            return List.of(); // the checker of this file says what is wrong with it
+            return List.of(); // the replica checker reports the malformed file
         }
         changes.sort(Comparator.comparingLong(RoleChange::time));
         return changes;

@@ -16,9 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run on disk. While the run goes on, the harness appends to {@code history.jsonl}, {@code faults.jsonl}, {@code replicas.jsonl} and
- * {@code roles.jsonl}. All other files are replaced atomically. A directory that a crash left behind can be read too: what is missing is
- * empty.
+ * The directory of one run. During the run, the harness appends to {@code history.jsonl}, {@code faults.jsonl},
+ * {@code replicas.jsonl} and {@code roles.jsonl}. All other files are replaced atomically. The directory of a crashed
+ * run is readable too; missing files are treated as empty.
  */
 public final class RunDirectory {
     /** The version of the file formats, stored in {@code run.json} and {@code verdict.json}. Older runs have none. */
@@ -32,59 +32,60 @@ public final class RunDirectory {
         this.path = Objects.requireNonNull(path, "path");
     }
 
-    /** The directory itself. */
+    /** Returns the directory's path. */
     public Path path() {
         return path;
     }
 
-    /** The operations of the clients and the nemesis: {@code history.jsonl}. */
+    /** Returns {@code history.jsonl}, the client and nemesis operations. */
     public Path historyFile() {
         return path.resolve("history.jsonl");
     }
 
-    /** The faults: {@code faults.jsonl}. */
+    /** Returns {@code faults.jsonl}, the fault events. */
     public Path faultsFile() {
         return path.resolve("faults.jsonl");
     }
 
-    /** What the nodes reported about themselves: {@code replicas.jsonl}. */
+    /** Returns {@code replicas.jsonl}, the nodes' status responses. */
     public Path replicasFile() {
         return path.resolve("replicas.jsonl");
     }
 
-    /** Which roles the nodes took: {@code roles.jsonl}. */
+    /** Returns {@code roles.jsonl}, the role changes. */
     public Path rolesFile() {
         return path.resolve("roles.jsonl");
     }
 
-    /** The verdict: {@code verdict.json}. */
+    /** Returns the path of {@code verdict.json}. */
     public Path verdictFile() {
         return path.resolve("verdict.json");
     }
 
-    /** The page for people: {@code report.html}. */
+    /** Returns the path of {@code report.html}. */
     public Path reportFile() {
         return path.resolve("report.html");
     }
 
-    /** How the run was started: {@code run.json}. */
+    /** Returns {@code run.json}, the run's parameters. */
     public Path infoFile() {
         return path.resolve("run.json");
     }
 
-    /** Who took which role when: from the nodes' logs, or, when nothing was read there, from their answers. */
+    /** Returns the role changes from the node logs or, if there are none, from the status responses. */
     public List<RoleChange> readRoles() {
         List<RoleChange> logged = RoleLog.read(rolesFile());
         return logged.isEmpty() ? RoleLog.between(replicasFile()) : logged;
     }
 
-    /** How many snapshots the nodes installed, or null when their logs do not tell. */
+    /** Returns the number of installed snapshots, or null if the node logs do not report it. */
     public @Nullable Long readSnapshots() {
         return RoleLog.snapshots(rolesFile());
     }
 
     /**
-     * The messages between nodes, if the harness carried them: those around the answer that the first wrong one contradicts, or else around the first fault.
+     * Returns the messages between nodes around the origin of the first violation, or else around the first fault.
+     * There are none unless the harness routed the messages.
      */
     public Traffic readTraffic(CheckResult result) {
         long moment = MessageFile.contradicted(result)
@@ -104,7 +105,7 @@ public final class RunDirectory {
     /**
      * Writes or replaces {@code verdict.json}.
      *
-     * @param notes findings beside the verdict, one sentence each
+     * @param notes remarks that do not affect the verdict, one sentence each
      */
     public void writeVerdict(CheckResult result, List<String> notes) {
         writeVerdict(result, notes, null);
@@ -125,34 +126,41 @@ public final class RunDirectory {
         AtomicFile.write(reportFile(), html);
     }
 
-    /** Writes or replaces {@code picture.svg}, the contradiction for documents and issues. */
+    /** Writes or replaces {@code picture.svg}, a standalone diagram of the violation. */
     public void writePicture(String svg) {
         AtomicFile.write(path.resolve("picture.svg"), svg);
     }
 
-    /** How the run was started. Empty when {@code run.json} is missing or damaged; members that it lacks are empty or zero. */
+    /**
+     * Returns the run's parameters; empty if {@code run.json} is missing or corrupt. Missing properties are empty or
+     * zero.
+     */
     public Optional<RunInfo> readInfo() {
         return read(infoFile(), RunInfo.class);
     }
 
-    /** What the checkers said. Empty when {@code verdict.json} is damaged or missing: the run crashed or has not ended. */
+    /**
+     * Returns the checkers' result; empty if {@code verdict.json} is corrupt or missing, as in a crashed or unfinished
+     * run.
+     */
     public Optional<CheckResult> readVerdict() {
         return read(verdictFile(), VerdictFile.class).map(VerdictFile::result);
     }
 
-    /** The findings beside the verdict; empty when there is no verdict. */
+    /** Returns the notes stored with the verdict; empty if there is no verdict. */
     public List<String> readNotes() {
         return read(verdictFile(), VerdictFile.class).map(VerdictFile::notes).orElse(List.of());
     }
 
-    /** The faults, in order of their numbers. */
+    /** Returns the faults, ordered by id. */
     public List<FaultWindow> readFaults() {
         return FaultLog.read(faultsFile());
     }
 
     /**
-     * Turns any name into one visible, portable path segment: everything but letters, digits, {@code .}, {@code _} and {@code -} becomes
-     * {@code -}. The result never begins with a dot, so it is neither hidden nor a way up.
+     * Converts any name to a portable path segment, replacing everything except letters, digits, {@code .}, {@code _}
+     * and {@code -} with {@code -}. The result never starts with a dot, so it is not hidden and cannot traverse
+     * directories.
      */
     static String fileName(String name) {
         StringBuilder safe = new StringBuilder();

@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A directory of runs: {@code <workload>/<timestamp>-<seed>/}, with a link {@code latest} for each workload and one for all. Writes nothing
- * outside of this directory. Safe for several threads and processes.
+ * A directory of runs, laid out as {@code <workload>/<timestamp>-<seed>/}, with a {@code latest} link per workload and
+ * one overall. Never writes outside this directory. Safe for concurrent threads and processes.
  */
 public final class RunStore {
     private static final DateTimeFormatter TIMESTAMP =
@@ -34,13 +34,13 @@ public final class RunStore {
         this.root = root;
     }
 
-    /** The store in this directory. The first run creates the directory. */
+    /** Opens the store in this directory, which is created with the first run. */
     public static RunStore at(Path root) {
         return new RunStore(
                 Objects.requireNonNull(root, "root").toAbsolutePath().normalize());
     }
 
-    /** The directory itself. */
+    /** Returns the store's directory. */
     public Path root() {
         return root;
     }
@@ -67,9 +67,10 @@ public final class RunStore {
     }
 
     /**
-     * Removes a run that never began, and its parent folders if they are empty then. The links point to the previous run again.
+     * Deletes a run that never started, and any parent directories left empty. Points the links back to the previous
+     * run.
      *
-     * @throws RunStoreException when something cannot be removed
+     * @throws RunStoreException if a file cannot be deleted
      */
     public void discard(RunDirectory run) {
         Path parent = run.path().getParent();
@@ -98,10 +99,10 @@ public final class RunStore {
     }
 
     /**
-     * A run anywhere on disk.
+     * Opens a run directory at any path.
      *
-     * @throws RunStoreException when the directory holds neither {@code run.json} nor {@code history.jsonl}, or
-     *     has a newer format
+     * @throws RunStoreException if the directory contains neither {@code run.json} nor {@code history.jsonl}, or has a
+     *     newer format
      */
     public static RunDirectory open(Path path) {
         RunDirectory run = new RunDirectory(directoryOf(path));
@@ -112,7 +113,7 @@ public final class RunStore {
         return run;
     }
 
-    /** All runs, newest first. Links are not followed, so a run is listed once. */
+    /** Returns all runs, newest first. Links are not followed, so each run is listed once. */
     public List<RunSummary> list() {
         List<RunSummary> runs = new ArrayList<>();
         for (Path workload : directories(root)) {
@@ -130,8 +131,8 @@ public final class RunStore {
     }
 
     /**
-     * The run with this {@link RunSummary#id}, or a link: {@code latest}, {@code register/latest}. Empty when there is none, or when the name
-     * or a link leads out of this store.
+     * Finds a run by {@link RunSummary#id} or by link, such as {@code latest} or {@code register/latest}. Returns empty
+     * if there is no such run, or if the name or a link leads outside this store.
      */
     public Optional<RunDirectory> find(String id) {
         Path path = root;
@@ -149,7 +150,7 @@ public final class RunStore {
             RunDirectory run = new RunDirectory(real);
             return real.startsWith(root.toRealPath()) && isRun(run) ? Optional.of(run) : Optional.empty();
         } catch (IOException e) {
-            return Optional.empty(); // removed meanwhile
+            return Optional.empty(); // deleted concurrently
         }
     }
 

@@ -8,16 +8,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 
-/** The runs directory cannot be used. The message is one line that says what is wrong and how to fix it. */
+/** Thrown when the runs directory cannot be used. The one-line message states the problem and how to fix it. */
 public final class RunStoreException extends RuntimeException {
     public RunStoreException(String message) {
         super(message);
     }
 
     /**
-     * For an {@link IOException}, whose own message is often only the path.
+     * Wraps an {@link IOException}, whose own message is often just the path.
      *
-     * @param failed what failed: {@code cannot write}
+     * @param failed the failed action, such as {@code cannot write}
      */
     public RunStoreException(String failed, Path path, IOException cause) {
         super(failed + " " + path + ": " + explain(cause), cause);

@@ -14,14 +14,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of a list of runs. Immutable.
+ * An entry in a list of runs. Immutable.
  *
- * @param id its path in the store: {@code register/20261120T153012Z-42}
- * @param directory the run
- * @param info how it was started, or null when {@code run.json} is missing or damaged
- * @param verdict its verdict, or null when it crashed or has not ended
- * @param reason the reason of the verdict, or an empty string
- * @param started when it started; without {@code run.json}, when the directory was changed
+ * @param id the run's path in the store: {@code register/20261120T153012Z-42}
+ * @param directory the run directory
+ * @param info the run's parameters, or null if {@code run.json} is missing or corrupt
+ * @param verdict the verdict, or null if the run crashed or is in progress
+ * @param reason the reason for the verdict, or an empty string
+ * @param started the start time, or the directory's modification time if there is no {@code run.json}
  */
 public record RunSummary(
         String id,
@@ -64,7 +64,7 @@ public record RunSummary(
         try {
             return Files.getLastModifiedTime(path).toInstant();
         } catch (IOException e) {
-            return FileTime.fromMillis(0).toInstant(); // removed meanwhile
+            return FileTime.fromMillis(0).toInstant(); // deleted concurrently
         }
     }
 }

@@ -12,13 +12,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code verdict.json}. The verdict comes first, so that lists of runs need not read the rest.
+ * The content of {@code verdict.json}. The verdict comes first, so that listing runs need not read the rest.
  *
  * @param formatVersion {@link RunDirectory#FORMAT_VERSION}; 0 in older files
- * @param contradictedAt in nanoseconds, as in the history; null without a contradiction
+ * @param contradictedAt the history time of the first violation in nanoseconds; null if there is none
  * @param knownBug the known bug that the run shows or resembles; null if there is none
- * @param notes findings beside the verdict, one sentence each
- * @param checkers an entry for each checker
+ * @param notes remarks that do not affect the verdict, one sentence each
+ * @param checkers one entry per checker
  */
 record VerdictFile(
         Verdict verdict,
@@ -52,7 +52,7 @@ record VerdictFile(
         return new CheckResult("run", verdict, reason, Map.of(), List.of(), checkers);
     }
 
-    /** The verdict of this word. Any other word is unknown, never valid. */
+    /** Parses a verdict. An unrecognized value is unknown, never valid. */
     static Verdict verdict(String word) {
         return Arrays.stream(Verdict.values())
                 .filter(verdict -> verdict.word().equals(word))

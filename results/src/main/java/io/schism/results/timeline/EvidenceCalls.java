@@ -22,8 +22,8 @@ public final class EvidenceCalls {
     private EvidenceCalls() {}
 
     /**
-     * The calls of these operations, in order of invocation. Evidence may name only the invocation or the completion of a call; the other half
-     * comes from the whole history, if it is there.
+     * Pairs these operations into calls, in invocation order. If the evidence has only the invocation or the completion
+     * of a call, the other half is looked up in the history.
      */
     public static List<RecordedCall> of(List<Operation> evidence, History whole) {
         List<RecordedCall> calls = new ArrayList<>();
@@ -47,7 +47,7 @@ public final class EvidenceCalls {
         return calls;
     }
 
-    /** Indices of the invocations of the transactions that form a cycle, where a checker names them. */
+    /** Returns the invocation indices of the transactions in a cycle, if the checker lists them. */
     public static List<Long> transactions(Map<String, ? extends @Nullable Object> details) {
         return details.get("transactions") instanceof List<?> named
                 ? named.stream()
@@ -57,7 +57,10 @@ public final class EvidenceCalls {
                 : List.of();
     }
 
-    /** Those of the transactions alone, if there are any: others only witness in which order values were written, perhaps much later. */
+    /**
+     * Returns only the calls of the given transactions, or all calls if none match. The other calls merely witness the
+     * version order, possibly much later.
+     */
     public static List<RecordedCall> core(List<RecordedCall> calls, Collection<Long> transactions) {
         List<RecordedCall> core = calls.stream()
                 .filter(call -> transactions.contains(call.invocation().index()))
@@ -65,7 +68,7 @@ public final class EvidenceCalls {
         return core.isEmpty() ? calls : core;
     }
 
-    /** The indices of both halves of these calls. */
+    /** Returns the indices of the invocations and completions of these calls. */
     public static Set<Long> indices(List<RecordedCall> calls) {
         Set<Long> indices = new HashSet<>();
         for (RecordedCall call : calls) {
@@ -78,9 +81,9 @@ public final class EvidenceCalls {
     }
 
     /**
-     * The calls of the whole history nearest to the evidence, in order of invocation, at most {@code limit}. Only calls on the keys of the
-     * evidence count, if it has keys, and only those of about the same time: a final read ten seconds later would squeeze the drawing. The calls of
-     * the evidence are taken first, then those nearest to its last event.
+     * Returns at most {@code limit} calls near the evidence, in invocation order. Considers only calls on the same keys
+     * at about the same time, since a much later final read would compress the timeline. The evidence's own calls take
+     * priority, then those closest to its last event.
      */
     public static List<RecordedCall> around(List<RecordedCall> evidence, History whole, int limit) {
         if (evidence.isEmpty()) {
@@ -133,7 +136,7 @@ public final class EvidenceCalls {
         return new RecordedCall(invocation, completion.equals(invocation) ? null : completion);
     }
 
-    /** The other half, or the operation itself when the history does not have it. */
+    /** Returns the matching invocation or completion, or the operation itself if the history lacks one. */
     private static Operation other(Operation operation, History whole) {
         int position = position(operation.index(), whole);
         if (position < 0 || whole.get(position).process() != operation.process()) {
@@ -143,7 +146,7 @@ public final class EvidenceCalls {
         return pair == History.NONE ? operation : whole.get(pair);
     }
 
-    /** Where the operation with this index stands, or -1; indices only ever grow along a history. */
+    /** Returns the offset of the operation with this index, or -1. Relies on indices increasing along the history. */
     private static int position(long index, History whole) {
         int low = 0;
         int high = whole.size() - 1;

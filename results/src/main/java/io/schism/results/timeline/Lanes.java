@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which lane of the drawing each process has. An unknown outcome ends a process, and its successor, which talks to the same node, goes on in its
- * lane. Immutable.
+ * Assigns processes to timeline lanes. An indeterminate operation ends its process; the replacement process uses the
+ * same node and continues in the same lane. Immutable.
  */
 final class Lanes {
     private static final int MOST = 12;
@@ -26,9 +26,10 @@ final class Lanes {
     private final Map<Integer, Set<Integer>> processes = new TreeMap<>();
 
     /**
-     * One lane for each process and its successors. Many processes of a history without a run share lanes.
+     * Assigns one lane to each process and its replacements. In a standalone history with many processes, lanes are
+     * shared.
      *
-     * @param info how the run was started, or null when the history came without a run
+     * @param info the run's parameters, or null for a standalone history
      */
     Lanes(List<RecordedCall> calls, @Nullable RunInfo info) {
         this.info = info;
@@ -48,7 +49,7 @@ final class Lanes {
         return laneOf.getOrDefault(client(call), 0);
     }
 
-    /** {@code n2: process 7, 43}. */
+    /** Returns the lane labels, such as {@code n2: process 7, 43}. */
     List<String> names() {
         return processes.values().stream().map(this::name).toList();
     }
@@ -67,8 +68,8 @@ final class Lanes {
     }
 
     /**
-     * Gives each process the first lane that is free when it begins. A long history has hundreds of processes, because an unknown outcome
-     * ends one and starts another, but only as many at a time as it has clients.
+     * Assigns each process the first lane that is free when it starts. A long history has hundreds of processes, but
+     * only as many concurrent ones as it has clients.
      */
     private static Map<Integer, Integer> packed(List<RecordedCall> calls) {
         Map<Integer, long[]> spans = new LinkedHashMap<>();

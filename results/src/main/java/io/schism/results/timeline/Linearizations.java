@@ -7,12 +7,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The possible orders in which calls took effect before a contradiction. The linearizability checker puts them into the details of its
- * evidence. Immutable.
+ * The partial linearizations that precede a violation, from the details of the linearizability checker's evidence.
+ * Immutable.
  *
- * @param failing index of the invocation that fits into no order; -1 when the checker names none
- * @param paths possible orders of the calls before it
- * @param states possible states when it returned
+ * @param failing the index of the invocation that cannot be linearized, or -1 if the checker names none
+ * @param paths the possible orders of the preceding calls
+ * @param states the possible states when the failing call returned
  */
 public record Linearizations(long failing, List<List<Step>> paths, List<String> states) {
     private static final int MOST = 8;
@@ -27,19 +27,19 @@ public record Linearizations(long failing, List<List<Step>> paths, List<String> 
     }
 
     /**
-     * One call taking effect.
+     * One linearized call.
      *
-     * @param invocation index of its invocation
-     * @param state the state after it
+     * @param invocation the index of its invocation
+     * @param state the state after the call
      */
     public record Step(long invocation, String state) {}
 
-    /** For checkers that know no orders. */
+    /** Returns an empty instance, for checkers that report no linearizations. */
     public static Linearizations none() {
         return new Linearizations(-1, List.of(), List.of());
     }
 
-    /** Reads them from the details of an evidence; {@link #none} when they are missing. */
+    /** Parses the details of a piece of evidence. Returns {@link #none} if they contain no linearizations. */
     public static Linearizations of(Map<String, ? extends @Nullable Object> details) {
         if (!(details.get("failingInvocation") instanceof Number failing)) {
             return none();
@@ -54,7 +54,7 @@ public record Linearizations(long failing, List<List<Step>> paths, List<String> 
         return new Linearizations(failing.longValue(), paths, states);
     }
 
-    /** Without the orders, for drawings that are too large for them. */
+    /** Returns a copy without paths, for timelines that are too large to show them. */
     public Linearizations withoutPaths() {
         return new Linearizations(failing, List.of(), states);
     }
@@ -72,9 +72,9 @@ public record Linearizations(long failing, List<List<Step>> paths, List<String> 
     }
 
     /**
-     * As {@code timeline.js} reads it.
+     * Returns the data for {@code timeline.js}.
      *
-     * @param barOf position of a call's bar in the drawing, by index of its invocation
+     * @param barOf the index of each call's bar, keyed by invocation index
      */
     Map<String, @Nullable Object> json(Map<Long, Integer> barOf) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();

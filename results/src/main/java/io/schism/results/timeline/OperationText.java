@@ -11,14 +11,16 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Operations in few words: {@code read → 3}, {@code write 5}, {@code cas 1 to 2}, {@code append x 1, r y → [1 2]}. */
+/**
+ * Formats operations compactly: {@code read → 3}, {@code write 5}, {@code cas 1 to 2}, {@code append x 1, r y → [1 2]}.
+ */
 public final class OperationText {
     private static final int LONGEST_VALUE = 200;
     private static final int LONGEST = 2000;
 
     private OperationText() {}
 
-    /** The arguments and the answer of the call, without its key. */
+    /** Formats a call's arguments and response, without its key. */
     public static String of(RecordedCall call) {
         Operation invocation = call.invocation();
         Operation completion = call.completion();
@@ -41,20 +43,23 @@ public final class OperationText {
                 });
     }
 
-    /** The same with the key in front, where it has one. */
+    /** Formats a call, prefixed with its key if it has one. */
     public static String withKey(RecordedCall call) {
         Object key = call.invocation().key();
         return key == null ? of(call) : "key " + value(key) + ": " + of(call);
     }
 
-    /** A value, short. */
+    /** Formats a value, truncating it if it is long. */
     public static String value(@Nullable Object value) {
         StringBuilder text = new StringBuilder();
         append(text, value);
         return cut(text.toString());
     }
 
-    /** Of a long list checkers tell only its length and the element that matters: {@code 57 elements, without 14}. */
+    /**
+     * Formats a read's result. Checkers abbreviate a long list to its length and the relevant element: {@code 57
+     * elements, without 14}.
+     */
     private static String read(@Nullable Object answer) {
         if (!(answer instanceof Map<?, ?> told) || !(told.get("elements") instanceof Number elements)) {
             return value(answer);
@@ -77,7 +82,7 @@ public final class OperationText {
                 : value(asked);
     }
 
-    /** {@code x → revisions 27 to 48, then 32 to 34}: a watch that goes back is seen at once. */
+    /** Formats a watch so that a revision regression stands out: {@code x → revisions 27 to 48, then 32 to 34}. */
     private static String watch(@Nullable Object asked, @Nullable Object answer) {
         if (!(asked instanceof Map<?, ?> watch) || !watch.containsKey("key")) {
             return value(asked);
@@ -135,7 +140,7 @@ public final class OperationText {
 
     private static void append(StringBuilder text, @Nullable Object value) {
         if (text.length() > LONGEST_VALUE) {
-            return; // the rest is cut off anyway, and it may be megabytes
+            return; // the rest is truncated anyway, and it may be megabytes
         }
         if (value instanceof List<?> list) {
             text.append('[');
@@ -160,13 +165,13 @@ public final class OperationText {
             return;
         }
         if (value instanceof String string && (string.isBlank() || string.contains(" "))) {
-            text.append('"').append(string).append('"'); // otherwise nobody sees where it begins and ends
+            text.append('"').append(string).append('"'); // make the string's boundaries visible
             return;
         }
         text.append(value);
     }
 
-    /** Text of a tested system, no longer than a value. */
+    /** Truncates text from the system under test to the maximum length of a value. */
     public static String cut(String text) {
         return cutAt(LONGEST_VALUE, text);
     }

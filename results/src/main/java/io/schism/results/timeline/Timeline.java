@@ -15,8 +15,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lays calls out for drawing: a lane for each client, a bar for each call, from its invocation to its completion. The page can draw them to
- * the scale of time, or by the order of events, which shows a microsecond beside a second. Immutable.
+ * Lays out calls for drawing: one lane per client, and one bar per call from invocation to completion. The page can
+ * scale bars by time, or by event order, which keeps very short calls visible. Immutable.
  */
 public final class Timeline {
     private final Lanes lanes;
@@ -48,13 +48,13 @@ public final class Timeline {
     }
 
     /**
-     * The drawing of these calls.
+     * Creates the timeline of these calls.
      *
-     * @param marked indices of operations that are evidence: their calls stand out
-     * @param names what the argument calls some of the calls, by index of their invocation
-     * @param orders in which orders the calls can have taken effect, as far as the checker says
-     * @param windows faults; those that overlap the calls in time are shaded
-     * @param info how the run was started, or null when the history came without a run
+     * @param marked the indices of the operations to highlight
+     * @param names the names that the explanation uses for calls, keyed by invocation index
+     * @param orders the partial linearizations that the checker reported
+     * @param windows the faults; those that overlap the calls are shaded
+     * @param info the run's parameters, or null for a standalone history
      */
     public static Timeline of(
             List<RecordedCall> calls,
@@ -66,12 +66,12 @@ public final class Timeline {
         return new Timeline(calls, marked, names, orders, windows, info);
     }
 
-    /** True when there is nothing to draw. */
+    /** Returns whether there is nothing to draw. */
     public boolean empty() {
         return bars.isEmpty();
     }
 
-    /** As {@code timeline.js} reads it. */
+    /** Returns the data for {@code timeline.js}. */
     public Map<String, @Nullable Object> json() {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("lanes", lanes.names());
@@ -166,10 +166,10 @@ public final class Timeline {
     }
 
     /**
-     * One call in the drawing. Positions count events: the first event of the drawing is 0.
+     * One call in the timeline. Events are ranked in history order, starting at 0.
      *
-     * @param begin position of the invocation
-     * @param end position of the completion, or -1 when it is not in the drawing
+     * @param begin the rank of the invocation
+     * @param end the rank of the completion, or -1 if it is not in the timeline
      * @param marked whether the call is part of the evidence
      */
     private record Bar(RecordedCall call, int lane, int begin, int end, boolean marked) {}

@@ -1,5 +1,5 @@
 /**
- * Drawings of operations: {@link io.schism.results.timeline.Timeline} lays out a bar for each call on the lane of its client, and
+ * Operation timelines. {@link io.schism.results.timeline.Timeline} lays out one bar per call in its client's lane, and
  * {@code timeline.js} draws them.
  */
 @NullMarked

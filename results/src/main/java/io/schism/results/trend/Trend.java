@@ -19,9 +19,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verdict, rate, latency and outages of many runs, oldest first. Immutable.
+ * The verdict, throughput, latency and unavailability of many runs. Immutable.
  *
- * @param points one for each run
+ * @param points one point per run, oldest first
  */
 public record Trend(List<Point> points) {
     private static final int MOST_RUNS = 500;
@@ -30,7 +30,7 @@ public record Trend(List<Point> points) {
         points = List.copyOf(points);
     }
 
-    /** The newest {@value #MOST_RUNS} runs of a store. */
+    /** Reads the newest {@value #MOST_RUNS} runs of a store. */
     public static Trend of(RunStore store) {
         List<Point> points = new ArrayList<>();
         store.list().stream().limit(MOST_RUNS).forEach(run -> points.add(Point.of(run)));
@@ -38,7 +38,7 @@ public record Trend(List<Point> points) {
         return new Trend(points);
     }
 
-    /** As {@code trend.json}: {@code runs}, and how many there are of each verdict. */
+    /** Returns the content of {@code trend.json}: the runs, and a count per verdict. */
     public Map<String, @Nullable Object> json() {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (Verdict verdict : List.of(Verdict.VALID, Verdict.INVALID, Verdict.UNKNOWN)) {
@@ -53,7 +53,7 @@ public record Trend(List<Point> points) {
         return points.stream().filter(point -> point.verdict() == verdict).count();
     }
 
-    /** As a page of {@code schism serve}. */
+    /** Renders the trend page of {@code schism serve}. */
     public String html() {
         List<String> groups =
                 points.stream().map(Point::group).distinct().sorted().toList();
@@ -68,18 +68,18 @@ public record Trend(List<Point> points) {
     }
 
     /**
-     * One run, as {@code trend.json} has it. Times are in milliseconds; null means not measured. Immutable.
+     * One run in {@code trend.json}. Times are in milliseconds; null means not measured. Immutable.
      *
      * @param id the run's id in its store
-     * @param group runs of one group can be compared: {@code register on ratis (local)}
-     * @param started when it started
-     * @param verdict its verdict, or null when it has none
-     * @param okPerSecond operations that took effect, per second
-     * @param p99Ms the 99th percentile of the latencies
+     * @param group the group of comparable runs: {@code register on ratis (local)}
+     * @param started the start time
+     * @param verdict the verdict, or null if there is none
+     * @param okPerSecond the successful operations per second
+     * @param p99Ms the p99 latency
      * @param longestGapMs the longest unavailability of reads or writes
-     * @param readUnavailabilityMs the same for reads only
-     * @param writeUnavailabilityMs the same for writes only
-     * @param downtimeMs the longest unavailability for each family of faults
+     * @param readUnavailabilityMs the longest read unavailability
+     * @param writeUnavailabilityMs the longest write unavailability
+     * @param downtimeMs the longest unavailability per fault family
      */
     public record Point(
             String id,

@@ -16,8 +16,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two runs side by side. Two runs never have the same latency, so a line is marked only where the difference has a reason: another verdict, another
- * setting or version, a figure that is at least twice the other.
+ * Renders two runs side by side. Metrics always vary, so a row is highlighted only for a different verdict, setting or
+ * version, or for a metric that differs by a factor of 2 or more.
  */
 final class Comparison {
     private static final double FACTOR = 2;
@@ -37,8 +37,9 @@ final class Comparison {
     /**
      * One value of a run.
      *
-     * @param text as people read it
-     * @param meaning what counts when it is compared: a figure as {@link Double}, anything else by equality; null when it never counts
+     * @param text the displayed text
+     * @param meaning the value to compare: a {@link Double} by ratio, anything else by equality; null to never
+     *     highlight it
      */
     private record Value(String text, @Nullable Object meaning) {
         private static final Value NONE = new Value("–", null);
@@ -105,7 +106,7 @@ final class Comparison {
             values.put("command", new Value(String.join(" ", info.commandLine()), null));
             info.configuration().forEach((name, value) -> {
                 String text = OperationText.value(value);
-                // Two runs have two seeds, and where they are kept changes nothing.
+                // The seed is expected to differ, and the runs directory is irrelevant.
                 boolean matters = !Set.of("seed", "runs").contains(name);
                 values.put(name, new Value(value == null ? "–" : text, matters ? text : null));
             });

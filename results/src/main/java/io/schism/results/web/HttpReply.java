@@ -51,7 +51,7 @@ final class HttpReply {
         send(exchange, OK, JSON, json);
     }
 
-    /** An error in one line. */
+    /** Sends a one-line error message. */
     static void text(HttpExchange exchange, int status, String line) throws IOException {
         send(exchange, status, TEXT, line + "\n");
     }

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Path and query of a request, decoded. Each segment of the path is decoded once and on its own, so an encoded slash or dot stays part of a
- * name and cannot lead to another directory. Immutable.
+ * The decoded path and query of a request. Each path segment is decoded separately and only once, so an encoded slash
+ * or dot cannot traverse directories. Immutable.
  */
 final class RequestTarget {
     private final List<String> path;
@@ -23,7 +23,7 @@ final class RequestTarget {
         this.parameters = parameters;
     }
 
-    /** The target; empty when a segment of the path cannot be the name of a visible file. A slash at the end is ignored. */
+    /** Parses a URI, ignoring a trailing slash. Returns empty if a segment is not a valid name of a non-hidden file. */
     static Optional<RequestTarget> of(URI uri) {
         return segments(uri.getRawPath()).map(path -> new RequestTarget(path, parameters(uri.getRawQuery())));
     }
@@ -32,17 +32,17 @@ final class RequestTarget {
         return path;
     }
 
-    /** The first value of the parameter, stripped; an empty string when there is none. */
+    /** Returns the parameter's first value, stripped, or an empty string if it is absent. */
     String first(String name) {
         return all(name).stream().findFirst().orElse("").strip();
     }
 
-    /** All values of the parameter. */
+    /** Returns all values of the parameter. */
     List<String> all(String name) {
         return parameters.getOrDefault(name, List.of());
     }
 
-    /** The parameter {@code page}; 1 unless it is a positive number. */
+    /** Returns the {@code page} parameter, or 1 if it is not a positive number. */
     int page() {
         String page = first("page");
         return page.matches("[1-9][0-9]{0,5}") ? Integer.parseInt(page) : 1;
@@ -84,7 +84,7 @@ final class RequestTarget {
         return parameters;
     }
 
-    /** An empty string, which names nothing, for a broken escape. */
+    /** Decodes percent escapes. Returns an empty string, which matches no name, if an escape is malformed. */
     private static String decode(String raw) {
         try {
             return URLDecoder.decode(raw, StandardCharsets.UTF_8);

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/** Shows what is below the runs directory: a directory as a list, a file with its type, a run as a zip. */
+/** Serves the contents of the runs directory: directory listings, files, and runs as zip archives. */
 final class RunFiles {
-    /** The page of a night, and the reports of runs: alone, in a night, in a part of one, or made to shrink another. */
+    /** The paths of pages that Schism writes: campaign pages, and reports of standalone, campaign and shrink runs. */
     private static final Pattern OURS = Pattern.compile("night/[^/]+/night\\.html"
             + "|(night/[^/]+/(part-\\d+/)?runs/)?[^/]+/[^/]+/(shrunk/runs/[^/]+/[^/]+/)*report\\.html");
 
@@ -42,7 +42,7 @@ final class RunFiles {
             return;
         }
         if (!Files.isRegularFile(path)) {
-            HttpReply.notFound(exchange); // a pipe would never end
+            HttpReply.notFound(exchange); // reading a pipe could block forever
             return;
         }
         long size = Files.size(path);
@@ -54,7 +54,7 @@ final class RunFiles {
         });
     }
 
-    /** The real path of the file or directory, if it exists and no link leads out of {@code root}. */
+    /** Returns the real path of the file or directory, if it exists and resolves inside {@code root}. */
     private static Optional<Path> below(Path root, List<String> segments) {
         try {
             Path path = root;
@@ -67,11 +67,11 @@ final class RunFiles {
             Path real = path.toRealPath();
             return real.startsWith(root.toRealPath()) ? Optional.of(real) : Optional.empty();
         } catch (IOException | InvalidPathException e) {
-            return Optional.empty(); // removed meanwhile, or not a name on this file system
+            return Optional.empty(); // deleted concurrently, or not a valid name on this file system
         }
     }
 
-    /** Sends a run as a zip, packed while it is sent. Links are left out: they may lead out of the run. */
+    /** Streams a run as a zip archive. Skips symbolic links, which may point outside the run. */
     static void zip(HttpExchange exchange, Path run) throws IOException {
         HttpReply.file(exchange, "application/zip", -1, out -> {
             try (ZipOutputStream zip = new ZipOutputStream(out);

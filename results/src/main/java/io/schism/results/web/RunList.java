@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The list of runs, newest first, as a page and as JSON. */
+/** Renders the list of runs, newest first, as HTML or JSON. */
 final class RunList {
     private static final int ON_A_PAGE = 100;
     private static final int NIGHTS = 7;
@@ -84,7 +84,7 @@ final class RunList {
         return wanted.isEmpty() || wanted.equals(given);
     }
 
-    /** The text that the search field searches: id, reason, command line. */
+    /** Returns the text that the search field matches: id, reason and command line. */
     private static String searched(RunSummary run) {
         RunInfo info = run.info();
         String command = info == null ? "" : String.join(" ", info.commandLine());
@@ -136,7 +136,7 @@ final class RunList {
             Instant changed = Files.getLastModifiedTime(history).toInstant();
             return changed.isAfter(Instant.now().minus(QUIET));
         } catch (IOException e) {
-            return false; // there is none
+            return false; // no history file
         }
     }
 

@@ -22,9 +22,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /**
- * Shows a directory of runs to browsers on this machine: a list with filters, reports, files, a zip of each run, two runs side by side, the
- * trend. It only reads, and it listens on 127.0.0.1 alone. It answers only requests whose {@code Host} is this machine; otherwise a foreign
- * web page could read runs by pointing its own name at 127.0.0.1 (DNS rebinding). Safe for several threads.
+ * A read-only web server for a runs directory: a filterable list, reports, files, zip archives, run comparisons and the
+ * trend. It listens only on 127.0.0.1, and rejects requests whose {@code Host} is not local to prevent DNS rebinding.
+ * Thread-safe.
  */
 public final class RunServer implements AutoCloseable {
     private static final byte[] LOOPBACK = {127, 0, 0, 1};
@@ -44,10 +44,10 @@ public final class RunServer implements AutoCloseable {
     }
 
     /**
-     * Starts to serve.
+     * Starts the server.
      *
-     * @param port the port; 0 for any free one
-     * @throws IOException when the port is taken, with a message of one line
+     * @param port the port, or 0 for any free port
+     * @throws IOException with a one-line message if the port is in use
      */
     public static RunServer start(RunStore store, int port) throws IOException {
         HttpServer http;
@@ -72,7 +72,7 @@ public final class RunServer implements AutoCloseable {
         return server;
     }
 
-    /** The address of the list of runs. */
+    /** Returns the URL of the list of runs. */
     public URI address() {
         return URI.create("http://127.0.0.1:" + port() + "/");
     }

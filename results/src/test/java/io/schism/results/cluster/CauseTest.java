@@ -21,7 +21,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each rule on a small run that it explains, and on one that lacks a fact it would state. Process 0 talks to n1, 1 to n2, 2 to n3. */
+/**
+ * Tests each rule on a run that it explains and on one that lacks a precondition. Processes 0, 1 and 2 use n1, n2 and
+ * n3.
+ */
 class CauseTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final List<Link> AROUND_N3 =
@@ -75,7 +78,7 @@ class CauseTest {
 
         operations.set(1, new Operation(1, nanos(10.5), 0, Type.OK, "put", 1L, Map.of("at", 8L), null));
         assertThat(cause("stale-read", Map.of(), Map.of()))
-                .as("it lacked a write of its own time")
+                .as("the missing write is from the leader's own term")
                 .isEmpty();
     }
 
@@ -130,11 +133,11 @@ class CauseTest {
         staleReadOn(2);
 
         assertThat(cause("nonlinearizable", STALE, Map.of()))
-                .as("the write was acknowledged at 20.5 s, before another led")
+                .as("the write was acknowledged at 20.5 s, before the new leader was elected")
                 .isEmpty();
     }
 
-    /** The restored cluster counts its terms anew, so n1's term 5 did not replace a term of before the restore. */
+    /** Terms restart after a restore, so n1's term 5 does not supersede an earlier term. */
     @Test
     void blamesNoLeaderFromBeforeARestore() {
         roles.add(role("n3", 3, Role.LEADER, 2));
@@ -368,7 +371,7 @@ class CauseTest {
         return new Operation(operations.size(), nanos(time), process, type, f, 1L, value, null);
     }
 
-    /** The evidence is the first four operations of the history, or the last four for a lock. */
+    /** Returns the cause, using the first four operations as evidence, or the last four for a lock. */
     private String cause(String title, Map<String, @Nullable Object> details, Map<String, String> versions) {
         boolean lock = title.contains("token");
         List<Operation> shown = lock ? operations.subList(4, 8) : operations.subList(0, 4);

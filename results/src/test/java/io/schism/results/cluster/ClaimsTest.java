@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What is said of causes is true of the roles, the faults and the whole history. A leader that was replaced answers from its own state, a member
- * from its own copy, or a power failure takes the newest writes away; process 0 talks to n1, 1 to n2, 2 to n3.
+ * Verifies every clause of a cause against the roles, faults and history of random runs with a stale leader, local
+ * reads or a power failure. Processes 0, 1 and 2 use n1, n2 and n3.
  */
 class ClaimsTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -177,12 +177,12 @@ class ClaimsTest {
         return NODES.stream().filter(other -> !other.equals(node));
     }
 
-    /** The proven faults that began at this moment. */
+    /** Returns the verified faults that began at this time. */
     private static Stream<FaultWindow> begun(RunRecord run, long moment) {
         return run.faults().stream().filter(fault -> fault.proven() && Facts.begun(fault) == moment);
     }
 
-    /** Whether the node believed at this moment that it led the term. */
+    /** Returns whether the node considered itself leader of the term at this time. */
     private static boolean leads(RunRecord run, Matcher said, int node, int term, long moment) {
         return run.roles().stream()
                 .filter(change -> change.node().equals(said.group(node)) && change.time() <= moment)
@@ -191,7 +191,7 @@ class ClaimsTest {
                 .isPresent();
     }
 
-    /** Whether another node led a later term by then. */
+    /** Returns whether a later term had a leader by this time. */
     private static boolean replaced(RunRecord run, Matcher said, int term, long moment) {
         return run.roles().stream()
                 .anyMatch(change -> change.role() == Role.LEADER
@@ -199,7 +199,7 @@ class ClaimsTest {
                         && change.term() > Long.parseLong(said.group(term)));
     }
 
-    /** The reads that a node answered: question and answer. */
+    /** Returns the invocation and completion of each read that a node served. */
     private static Stream<Operation[]> reads(RunRecord run, String node) {
         History history = run.history();
         return history.operations().stream()
@@ -213,7 +213,7 @@ class ClaimsTest {
         return reads(run, said.group(node)).anyMatch(read -> read[1].time() == time(said, moment));
     }
 
-    /** Three members with a register; n3 leads term 2 until n1 or n2 leads term 3, of which the others hear later. */
+    /** A simulated three-node register. n3 leads term 2 until n1 or n2 wins term 3; the others learn of it later. */
     private static final class Cluster {
         private final RandomGenerator random;
         private final String read;
@@ -267,7 +267,7 @@ class ClaimsTest {
             return new RunRecord(info, history, faults, result, List.of(), roles);
         }
 
-        /** A client asks or is answered. */
+        /** Invokes or completes one operation. */
         private void step(int tick, int[] told) {
             int process = random.nextInt(3);
             Operation asked = open[process];
@@ -289,7 +289,7 @@ class ClaimsTest {
             if (asked.f().equals("write")) {
                 newest = value;
             } else {
-                boolean behind = told[process] > tick; // it, or the leader that it asks, does not know the new one
+                boolean behind = told[process] > tick; // this node has not learned of the new leader
                 value = behind && told[2] > tick ? copies[2] : newest;
                 if (read.equals("serializable")) {
                     value = random.nextInt(4) == 0 ? copies[process] : newest;

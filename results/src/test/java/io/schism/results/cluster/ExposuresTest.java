@@ -21,7 +21,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Each rule on a small run that has the situation, and on one that lacks a part of it. Process 0 talks to n1, 1 to n2, 2 to n3. */
+/**
+ * Tests each coverage rule on a run that meets it and on one that narrowly misses it. Processes 0, 1 and 2 use n1, n2
+ * and n3.
+ */
 class ExposuresTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final RunInfo INFO =
@@ -33,7 +36,7 @@ class ExposuresTest {
     private final List<RoleChange> roles = new ArrayList<>();
     private @Nullable Long snapshots;
 
-    /** n3 leads until 12 s, n1 from 10 s on. */
+    /** Makes n3 the leader until 12 s, and n1 the leader from 10 s. */
     private void leaderIsDeposed() {
         roles.add(new RoleChange("n3", 0, 0, Role.LEADER, 2));
         roles.add(new RoleChange("n1", nanos(10), nanos(10), Role.LEADER, 3));
@@ -44,9 +47,9 @@ class ExposuresTest {
     void countsReadsThatADeposedLeaderGot() {
         leaderIsDeposed();
         call(2, 11, 11.1, "read", Type.OK);
-        call(2, 8, 9, "read", Type.OK); // it was still the only one
+        call(2, 8, 9, "read", Type.OK); // before the new election
         call(0, 11, 11.1, "read", Type.OK); // at the new leader
-        call(2, 13, 13.1, "read", Type.OK); // it knew of the new one
+        call(2, 13, 13.1, "read", Type.OK); // after it stepped down
 
         assertThat(times(Coverage.STALE_LEADER_READ)).isEqualTo(1);
         assertThat(times(Coverage.STALE_LEADER)).isEqualTo(1);
@@ -57,14 +60,14 @@ class ExposuresTest {
     void countsReadsOfAPausedLeaderOnlyWhenItWokeUpInTime() {
         leaderIsDeposed();
         faults.add(fault("pause", 5, 12, List.of("n3"), List.of()));
-        call(2, 10.5, 11, "read", Type.FAIL); // given up before it woke up
+        call(2, 10.5, 11, "read", Type.FAIL); // timed out before the leader resumed
         assertThat(times(Coverage.STALE_LEADER_READ)).isZero();
 
         call(2, 11.5, 12.1, "read", Type.OK);
         assertThat(times(Coverage.STALE_LEADER_READ)).isEqualTo(1);
     }
 
-    /** The kill took from 9 s to 13 s and was not proven, so the old leader may have been dead when the new one came. */
+    /** The unverified kill took from 9 s to 13 s, so the old leader may have been dead during the election. */
     @Test
     void countsNoReadOfALeaderThatMayHaveBeenDead() {
         leaderIsDeposed();
@@ -101,7 +104,7 @@ class ExposuresTest {
         faults.add(fault("partition", 5, 9, List.of(), TO_N3));
         call(2, 5.1, 5.2, "read", Type.OK); // nothing was written yet
         call(0, 6, 6.1, "write", Type.OK);
-        call(1, 7, 7.1, "read", Type.OK); // this node is not cut off
+        call(1, 7, 7.1, "read", Type.OK); // this node is not partitioned
         assertThat(times(Coverage.ISOLATED_NODE_READ)).isZero();
 
         call(2, 7, 7.1, "read", Type.FAIL);
@@ -114,8 +117,8 @@ class ExposuresTest {
     @Test
     void anAnswerOfANodeThatIsCutOffIsANearMiss() {
         faults.add(fault("partition", 5, 9, List.of(), TO_N3));
-        call(2, 4.9, 5.1, "read", Type.OK); // it may have asked the others in time
-        call(2, 6, 8.9, "read", Type.OK); // the cut may be over
+        call(2, 4.9, 5.1, "read", Type.OK); // may have reached a quorum before the partition
+        call(2, 6, 8.9, "read", Type.OK); // the partition may have ended
         call(2, 6, 7, "read", Type.FAIL);
         call(2, 6, 6.1, "get", Type.OK, Map.of("serializable", true));
         call(1, 6, 6.1, "read", Type.OK); // this node has a majority
@@ -133,7 +136,7 @@ class ExposuresTest {
     void countsWritesThatAPowerFailureCouldHaveTaken() {
         call(0, 3, 3.1, "write", Type.OK); // long before
         call(0, 4.8, 4.9, "write", Type.OK);
-        call(0, 4.9, 5.4, "write", Type.INFO); // nobody was promised anything
+        call(0, 4.9, 5.4, "write", Type.INFO); // not acknowledged
         faults.add(fault("kill", 5, 6, NODES, List.of()));
         assertThat(times(Coverage.WRITE_BEFORE_POWER_FAILURE)).isZero();
 
@@ -365,7 +368,7 @@ class ExposuresTest {
     }
 
     private void call(int process, double from, double to, String f, Type end, Object value) {
-        // A process of its own for each call, on the same node, so that calls may overlap.
+        // Use a new process on the same node for each call, so that calls may overlap.
         int own = process + 3 * operations.size();
         operations.add(new Operation(0, nanos(from), own, Type.INVOKE, f, null, value, null));
         operations.add(new Operation(0, nanos(to), own, end, f, null, value, null));

@@ -35,33 +35,32 @@ class ServingTest {
 
     @ParameterizedTest
     @CsvSource({
-        "OK,,OK",
-        "FAIL,the value was another,REFUSED",
-        "FAIL,not-sent: UNAVAILABLE: io exception,UNSERVED",
-        "FAIL,timeout,UNSERVED",
-        "FAIL,refused: UNAUTHENTICATED,UNSERVED",
-        "FAIL,not applied: Connection refused,UNSERVED",
-        "FAIL,the node refused: another transaction was faster,REFUSED",
-        "FAIL,error 0: timeout,UNSERVED",
-        "FAIL,error 1: node not found,UNSERVED",
-        "FAIL,error 11: no leader,UNSERVED",
-        "FAIL,error 13: crash,UNSERVED",
-        "FAIL,error 14: abort,UNSERVED",
-        "FAIL,error 20: key does not exist,REFUSED",
-        "FAIL,error 22: the value was another,REFUSED",
-        "FAIL,error 30: transaction conflict,REFUSED",
-        "INFO,timeout: DEADLINE_EXCEEDED,UNKNOWN"
+        "OK,,ok",
+        "FAIL,the value was another,refused",
+        "FAIL,not-sent: UNAVAILABLE: io exception,unserved",
+        "FAIL,timeout,unserved",
+        "FAIL,refused: UNAUTHENTICATED,unserved",
+        "FAIL,not applied: Connection refused,unserved",
+        "FAIL,the node refused: another transaction was faster,refused",
+        "FAIL,error 0: timeout,unserved",
+        "FAIL,error 1: node not found,unserved",
+        "FAIL,error 11: no leader,unserved",
+        "FAIL,error 13: crash,unserved",
+        "FAIL,error 14: abort,unserved",
+        "FAIL,error 20: key does not exist,refused",
+        "FAIL,error 22: the value was another,refused",
+        "FAIL,error 30: transaction conflict,refused",
+        "INFO,timeout: DEADLINE_EXCEEDED,info"
     })
-    void tellsARefusalByTheDataFromANodeThatDidNotServe(
-            Type outcome, @Nullable String error, RecordedCall.Ending ending) {
+    void tellsARefusalByTheDataFromANodeThatDidNotServe(Type outcome, @Nullable String error, String ending) {
         call(0, 5, outcome, error);
 
         assertThat(RecordedCall.of(History.of(operations)))
-                .extracting(RecordedCall::ending)
+                .extracting(call -> call.ending().word())
                 .containsExactly(ending);
     }
 
-    /** Processes 0 and 1 talk to n1 and n2. */
+    /** Processes 0 and 1 use n1 and n2. */
     @Test
     void countsFromTheHealingUntilAllNodesHitServeAgain() {
         call(0, 50, Type.OK, null);

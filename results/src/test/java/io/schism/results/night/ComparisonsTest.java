@@ -18,8 +18,7 @@ class ComparisonsTest {
 
     @Test
     void agreesWithATableOfTheTDistribution() {
-        // Five nights around 100 with a standard deviation of a tenth; t = 2.776 leaves 5 % with four degrees of
-        // freedom
+        // Five campaigns with a log standard deviation of 0.1. With four degrees of freedom, t = 2.776 gives p = 0.05.
         double[] nights = DoubleStream.of(-1, -1, 0, 1, 1)
                 .map(each -> Math.expm1(4 + each / 10))
                 .toArray();
@@ -69,7 +68,7 @@ class ComparisonsTest {
                 .contains("\"night\":\"2026-12-10\"", "\"runs\":3", "okPerSecond");
     }
 
-    /** Nights whose rates lie around this one, with this relative deviation. */
+    /** Returns campaigns whose throughput varies around this rate with the given relative deviation. */
     private EarlierNights earlier(int nights, int runs, double rate, double deviation) {
         return new EarlierNights(IntStream.range(0, nights)
                 .mapToObj(night -> new Night(
@@ -77,7 +76,7 @@ class ComparisonsTest {
                 .toList());
     }
 
-    /** Runs whose rates scatter by a fifth around this one. */
+    /** Returns runs whose throughput is within 20 % of this rate. */
     private List<NightRun> runs(int count, double rate) {
         DoubleStream rates = IntStream.range(0, count).mapToDouble(i -> rate * (0.8 + 0.4 * random.nextDouble()));
         return rates.mapToObj(each -> new NightRun(

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code night.jsonl} holds; nights of older versions must stay readable. */
+/** Tests the format of {@code night.jsonl}. Campaigns written by older versions must stay readable. */
 class NightFolderTest {
     private static final String BROKEN = """
             {"number":3,"place":"etcd 3.5.9, local","workload":"store","faults":["kill@one"],"verdict":"invalid",\
@@ -40,7 +40,7 @@ class NightFolderTest {
 
     @Test
     void readsLegacyKeysAndWritesCurrentOnes() throws IOException {
-        // Given two runs, and a line that a power failure tore
+        // Given two runs and a truncated line
         Path file = folder.resolve("night.jsonl");
         Files.writeString(file, BROKEN + FAILED + "{\"number\":5,\"pla");
         NightFolder night = NightFolder.at(folder);

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The first sentences of a report are true of the whole history. */
+/** Verifies the numbers in a report's headline and summary against the history. */
 class ClaimsTest {
     private static final Pattern EXTENT =
             Pattern.compile("The system violated a guarantee in (\\d+) of (\\d+) keys, first at (\\S+ s)\\.");

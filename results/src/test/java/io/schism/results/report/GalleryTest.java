@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Writes a page of each kind to {@code target/gallery}, to be looked at. */
+/** Writes one page of each kind to {@code target/gallery} for manual review. */
 class GalleryTest {
     private static final Path GALLERY = Path.of("target", "gallery");
     private static final int LARGEST = 2_000_000;

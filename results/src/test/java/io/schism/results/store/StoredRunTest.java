@@ -31,7 +31,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The files in {@code recorded} are of a run of 22 December 2026, and must stay readable. */
+/** Reads the run in {@code recorded}, from 22 December 2026, which must stay readable. */
 class StoredRunTest {
     @TempDir
     private Path directory;

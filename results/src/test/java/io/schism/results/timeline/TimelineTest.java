@@ -65,7 +65,7 @@ class TimelineTest {
         assertThat(bars(drawn)).extracting(bar -> bar.get("marked")).containsExactly(null, true, null);
     }
 
-    @SuppressWarnings("unchecked") // as Timeline.json makes it
+    @SuppressWarnings("unchecked") // the shape that Timeline.json() returns
     private static List<Map<String, @Nullable Object>> bars(Map<String, @Nullable Object> drawn) {
         Object bars = drawn.get("bars");
         return bars == null ? List.of() : (List<Map<String, @Nullable Object>>) bars;

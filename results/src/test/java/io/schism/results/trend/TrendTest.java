@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Also leaves the runs and the page in {@code target/gallery}, to be looked at. */
+/** Tests the trend, and leaves its runs and page in {@code target/gallery} for manual review. */
 class TrendTest {
     private static final Path RUNS =
             Path.of("target", "gallery", "runs-" + ProcessHandle.current().pid());

@@ -242,7 +242,7 @@ class RunServerTest {
         return new String(raw(request), StandardCharsets.UTF_8);
     }
 
-    /** Over a plain socket: a client library would tidy the path up before the server sees it. */
+    /** Sends a request over a plain socket, because an HTTP client would normalize the path. */
     private byte[] raw(String request) throws IOException {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress("127.0.0.1", server.address().getPort()), 5000);
