@@ -99,7 +99,7 @@ record FailureKind(
                 + clearest.anomaly().replaceFirst("^[^:]*: ", "");
     }
 
-    String often() {
+    String frequency() {
         return times + " of " + Amounts.count(tried, "run") + " with " + String.join(" or ", workloads)
                 + " on this target"
                 + (!isNew()

@@ -30,15 +30,15 @@ final class NightFiles {
                                             ? ""
                                             : " (" + (kind.accepted() ? "accepted " : "") + "known bug " + kind.bug()
                                                     + ")",
-                                    kind.often(),
+                                    kind.frequency(),
                                     kind.command())));
         }
-        if (!night.green().isEmpty()) {
+        if (!night.passing().isEmpty()) {
             text.append(
                     "\n| passed | runs | upper bound on the failure rate (95 % confidence) |\n| --- | --: | --: |\n");
-            night.green()
+            night.passing()
                     .forEach(line -> text.append("| %s on %s | %s | %s |\n"
-                            .formatted(line.workload(), plain(line.place()), line.passed(), line.bound())));
+                            .formatted(line.workload(), plain(line.target()), line.passed(), line.bound())));
         }
         night.comparisons().changes().forEach(change -> text.append("\n" + plain(change) + "\n"));
         return text.append("\n" + plain(night.coverage()) + "\n").toString();

@@ -178,7 +178,7 @@ public final class NightReport {
     }
 
     /** Returns one row per workload and target without failures. */
-    List<Green> green() {
+    List<Green> passing() {
         Map<String, List<NightRun>> groups = runs.stream()
                 .collect(Collectors.groupingBy(
                         run -> run.place() + "\n" + run.workload(), LinkedHashMap::new, Collectors.toList()));
@@ -192,12 +192,12 @@ public final class NightReport {
                                 .count(),
                         same.size()))
                 .filter(line -> line.valid() > 0)
-                .sorted(Comparator.comparing(Green::place).thenComparing(Green::workload))
+                .sorted(Comparator.comparing(Green::target).thenComparing(Green::workload))
                 .toList();
     }
 
     /** The runs of one workload and target, none of which failed. */
-    record Green(String place, String workload, long valid, long all) {
+    record Green(String target, String workload, long valid, long all) {
         /** Returns {@code 12}, or {@code 12 of 14} if two runs were inconclusive. */
         String passed() {
             return valid == all ? Long.toString(valid) : valid + " of " + all;
@@ -215,9 +215,9 @@ public final class NightReport {
     }
 
     /** Inconclusive runs with the same reason. */
-    record Doubt(String reason, long times, String place, String report) {}
+    record Doubt(String reason, long times, String target, String report) {}
 
-    List<Doubt> doubts() {
+    List<Doubt> inconclusiveGroups() {
         // Group reasons that differ only in their numbers.
         Function<NightRun, String> sort = run -> run.reason().replaceAll("\\d[\\d.,]*", "#");
         Map<String, List<NightRun>> groups =
@@ -233,10 +233,10 @@ public final class NightReport {
     }
 
     /** A coverage item, with its total count and the number of runs in which it occurred. */
-    record Exposure(String situation, long times, long runs) {}
+    record Exposure(String item, long times, long runs) {}
 
     /** Returns the coverage summed over all runs, most frequent item first. */
-    List<Exposure> exposures() {
+    List<Exposure> coverageRows() {
         Map<String, List<Double>> counted = new TreeMap<>();
         runs.forEach(run -> run.figures()
                 .forEach((name, times) -> NightRun.coverage(name)
@@ -279,6 +279,10 @@ public final class NightReport {
     /** Returns {@code night.html}, a self-contained page. */
     public String html() {
         return Page.plain("Nightly campaign " + day + ": " + verdict().word(), "night", this);
+    }
+
+    String verdictId() {
+        return verdict().word();
     }
 
     String glyph() {

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  * @param explanation the full explanation, if it adds to the message
  * @param facts the checker's other details
  * @param image the checker's own diagram as a data URI
- * @param imageTrouble the reason that this diagram is missing
+ * @param imageError the reason that this diagram is missing
  * @param timeline the id of the timeline of the operations involved
- * @param timelineSentence the caption of that timeline
+ * @param timelineCaption the caption of that timeline
  * @param operations the rows of the operations table
- * @param operationsLeftOut the number of operations omitted from the table
+ * @param omittedOperations the number of operations omitted from the table
  * @param surroundings the id of the timeline of the surrounding operations
- * @param surroundingsSentence the caption of that timeline
+ * @param surroundingsCaption the caption of that timeline
  * @param lines the history indices of the evidence
  * @param moment the time of the violation in nanoseconds since the start of the run, or -1 if unknown
  */
@@ -51,13 +51,13 @@ record EvidenceSection(
         String explanation,
         DetailTree facts,
         String image,
-        String imageTrouble,
+        String imageError,
         String timeline,
-        String timelineSentence,
+        String timelineCaption,
         List<Tables.Call> operations,
-        String operationsLeftOut,
+        String omittedOperations,
         String surroundings,
-        String surroundingsSentence,
+        String surroundingsCaption,
         String lines,
         long moment) {
     private static final Pattern ANOMALY_NAME = Pattern.compile("([A-Z][^:.]{1,60}): ");
@@ -127,11 +127,11 @@ record EvidenceSection(
                 image,
                 svg != null && image.isEmpty() ? "The diagram is too large for this page; see verdict.json." : "",
                 timeline,
-                timelineSentence(evidence, calls.size(), drawn.size()),
+                timelineCaption(evidence, calls.size(), drawn.size()),
                 drawn.stream().map(Tables.Call::of).toList(),
                 drawn.size() < calls.size() ? Amounts.count(calls.size() - drawn.size(), "more operation") : "",
                 surroundings,
-                surroundingsSentence(core, around),
+                surroundingsCaption(core, around),
                 lines(calls),
                 evidence.completedAt().orElse(-1));
     }
@@ -200,7 +200,7 @@ record EvidenceSection(
         return text.length() <= MOST_EXPLANATION ? text : text.substring(0, MOST_EXPLANATION) + "\n…";
     }
 
-    private static String timelineSentence(Evidence evidence, int calls, int drawn) {
+    private static String timelineCaption(Evidence evidence, int calls, int drawn) {
         String some = drawn < calls ? " The last " + drawn + " are drawn." : "";
         if (!(evidence.details().get("operationsBefore") instanceof Number all)) {
             return Amounts.count(calls, "operation") + (calls == 1 ? " is" : " are") + " involved." + some;
@@ -212,7 +212,7 @@ record EvidenceSection(
                         : "");
     }
 
-    private static String surroundingsSentence(List<RecordedCall> calls, List<RecordedCall> around) {
+    private static String surroundingsCaption(List<RecordedCall> calls, List<RecordedCall> around) {
         String keys = calls.stream()
                 .map(call -> call.invocation().key())
                 .filter(key -> key != null)

@@ -45,7 +45,7 @@ final class Tables {
             String process,
             String what,
             String outcome,
-            String outcomeWords,
+            String outcomeLabel,
             String invoked,
             String completed) {
         static Call of(RecordedCall call) {
@@ -140,7 +140,7 @@ final class Tables {
             String recovery,
             String serving,
             String chip,
-            String proof,
+            String verification,
             String evidence,
             String problem) {
         static Fault of(FaultWindow fault, AvailabilityFigures availability, Serving serving) {

@@ -38,7 +38,7 @@ final class FaultLog {
             String problem) {}
 
     /**
-     * Returns the planned faults in order of their ids, or none if the file is missing. Skips stalls of the harness, which
+     * Returns the planned faults in order of their ids, or none if the file is missing. Skips harness stalls, which
      * test nothing, and a line that a crash has truncated.
      */
     static List<FaultWindow> read(Path file) {

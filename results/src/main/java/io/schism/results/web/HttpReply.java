@@ -17,11 +17,11 @@ final class HttpReply {
     static final String TEXT = "text/plain; charset=utf-8";
     static final String JSON = "application/json; charset=utf-8";
 
-    /** For pages that this server renders; each carries its own policy as well. */
+    /** The policy for pages that this server renders. Each page also embeds its own. */
     private static final String OWN_PAGE_POLICY = "frame-ancestors 'none'";
 
     /**
-     * For pages read from disk, which may come from another person's run. Their inline scripts run in an opaque origin,
+     * The policy for pages read from disk, which may be untrusted. Their inline scripts run in an opaque origin,
      * so they can draw charts but cannot read other runs or load anything.
      */
     private static final String STORED_PAGE_POLICY = "sandbox allow-scripts; default-src 'none';"

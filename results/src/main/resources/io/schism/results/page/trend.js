@@ -6,7 +6,7 @@
   const verdict = run => run.verdict || "unknown";
 
   /** Returns the metrics that at least two runs have. */
-  function figures(runs) {
+  function metrics(runs) {
     const families = [...new Set(runs.flatMap(run => Object.keys(run.downtimeMs)))].sort();
     return [
       { name: "Throughput (ok reads and writes)", value: run => run.okPerSecond, text: v => v + "/s", zero: true },
@@ -17,30 +17,30 @@
         name: "Longest unavailability during " + family,
         value: run => run.downtimeMs[family], text: v => page.duration(v * 1e6),
       })),
-    ].filter(figure => runs.filter(run => figure.value(run) != null).length > 1);
+    ].filter(metric => runs.filter(run => metric.value(run) != null).length > 1);
   }
 
-  function describe(run, figure) {
-    return figure.name + ": " + figure.text(figure.value(run)) + "\n" + verdict(run) + ", seed " + run.seed + "\n" + run.started + "\n" + run.id;
+  function describe(run, metric) {
+    return metric.name + ": " + metric.text(metric.value(run)) + "\n" + verdict(run) + ", seed " + run.seed + "\n" + run.started + "\n" + run.id;
   }
 
   /** Draws invalid runs last, so they stay visible where marks overlap. */
   const onTop = runs => d3.sort(runs, run => ["valid", "unknown", "invalid"].indexOf(verdict(run)));
 
-  function draw(element, runs, figure, width) {
-    const known = runs.filter(run => figure.value(run) != null);
+  function draw(element, runs, metric, width) {
+    const known = runs.filter(run => metric.value(run) != null);
     const svg = d3.select(element).append("svg").attr("width", width).attr("height", HEIGHT + 30)
-      .attr("role", "img").attr("aria-label", figure.name);
+      .attr("role", "img").attr("aria-label", metric.name);
     const x = d3.scalePoint(runs.map(run => run.id), [LEFT, width - RIGHT]).padding(0.5);
-    const y = d3.scaleLinear([0, d3.max(known, figure.value) || 1], [HEIGHT, 12]).nice();
+    const y = d3.scaleLinear([0, d3.max(known, metric.value) || 1], [HEIGHT, 12]).nice();
     svg.append("g").attr("class", "axis").attr("transform", "translate(" + LEFT + ",0)")
-      .call(d3.axisLeft(y).ticks(4).tickFormat(figure.text));
+      .call(d3.axisLeft(y).ticks(4).tickFormat(metric.text));
     svg.append("line").attr("class", "lane-line").attr("x1", LEFT).attr("x2", width - RIGHT).attr("y1", HEIGHT).attr("y2", HEIGHT);
-    svg.append("path").attr("class", "trend-line").attr("d", d3.line(run => x(run.id), run => y(figure.value(run)))(known));
+    svg.append("path").attr("class", "trend-line").attr("d", d3.line(run => x(run.id), run => y(metric.value(run)))(known));
     onTop(known).forEach(run => {
-      const words = describe(run, figure);
+      const words = describe(run, metric);
       svg.append("a").attr("href", "/runs/" + run.id + "/report.html").attr("aria-label", words)
-        .append("text").attr("class", "trend-mark outcome-" + verdict(run)).attr("x", x(run.id)).attr("y", y(figure.value(run)) + 5)
+        .append("text").attr("class", "trend-mark outcome-" + verdict(run)).attr("x", x(run.id)).attr("y", y(metric.value(run)) + 5)
         .attr("text-anchor", "middle").text(SIGNS[verdict(run)])
         .on("pointermove", event => page.show(words, event.clientX, event.clientY)).on("pointerleave", page.hide);
     });
@@ -75,11 +75,11 @@
     page.responsive(element, width => {
       element.replaceChildren();
       strip(element, runs, width);
-      figures(runs).forEach(figure => {
+      metrics(runs).forEach(metric => {
         const heading = document.createElement("h3");
-        heading.textContent = figure.name;
+        heading.textContent = metric.name;
         element.append(heading);
-        draw(element, runs, figure, width);
+        draw(element, runs, metric, width);
       });
     });
   });

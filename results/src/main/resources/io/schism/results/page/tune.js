@@ -12,7 +12,7 @@
       + "\npauses up to " + words(setting.toleratedPauseMs) + " cause no election";
   }
 
-  function tell(selection, text) {
+  function addTooltip(selection, text) {
     selection.on("pointermove", (event, datum) => page.show(text(datum), event.clientX, event.clientY)).on("pointerleave", page.hide);
   }
 
@@ -33,7 +33,7 @@
     svg.append("text").attr("class", "fault-name").attr("x", x(pause) + (leftward ? -6 : 6)).attr("y", bottom - 8)
       .attr("text-anchor", leftward ? "end" : "start").text(words(pause) + " must be tolerated");
     svg.append("path").attr("class", "tune-front").attr("d", d3.line(s => x(s.toleratedPauseMs), s => y(s.failoverP50Ms))(front));
-    tell(svg.append("g").selectAll("circle").data(works).join("circle").attr("class", "tune-simulated")
+    addTooltip(svg.append("g").selectAll("circle").data(works).join("circle").attr("class", "tune-simulated")
       .attr("cx", s => x(s.toleratedPauseMs)).attr("cy", s => y(s.failoverP50Ms)).attr("r", 4), describe);
     const marks = svg.append("g").selectAll("g").data(found).join("g").attr("class", each => "tune-measured" + (same(each, chosen) ? " chosen" : ""))
       .attr("transform", each => "translate(" + x(each.setting.toleratedPauseMs) + ",0)");
@@ -44,7 +44,7 @@
     const first = each => x(each.setting.toleratedPauseMs) < left + 150;
     marks.append("text").attr("x", each => first(each) ? 10 : -10).attr("y", each => y(each.failoverP50Ms) + (first(each) ? 18 : -8))
       .attr("text-anchor", each => first(each) ? "start" : "end").text(each => name(each) + (same(each, chosen) ? ", chosen" : ""));
-    tell(marks, each => name(each) + " (measured)\n" + each.failovers + " failovers: p50 " + words(each.failoverP50Ms) + ", p90 "
+    addTooltip(marks, each => name(each) + " (measured)\n" + each.failovers + " failovers: p50 " + words(each.failoverP50Ms) + ", p90 "
       + words(each.failoverP90Ms));
   }
 
@@ -66,7 +66,7 @@
       .attr("fill-opacity", s => s.works ? shade(s.failoverP50Ms) : 0);
     cells.filter(s => !s.works || s.toleratedPauseMs < pause).append("text").attr("class", "quiet").attr("x", x.bandwidth() / 2).attr("y", 16).attr("text-anchor", "middle").text("×");
     cells.filter(s => s.works && s.toleratedPauseMs >= pause && x.bandwidth() > 46).append("text").attr("x", x.bandwidth() / 2).attr("y", 16).attr("text-anchor", "middle").text(s => words(s.failoverP50Ms));
-    tell(cells, describe);
+    addTooltip(cells, describe);
   }
 
   const charts = { front: drawFront, settings: drawSettings };

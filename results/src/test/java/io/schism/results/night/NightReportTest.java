@@ -125,8 +125,8 @@ class NightReportTest {
         }
 
         // By hand: 0.05 = (1 - p)^10, and 0.05 = 1 - p^10
-        assertThat(report().green())
-                .extracting(green -> green.workload() + " " + green.passed() + " " + green.bound())
+        assertThat(report().passing())
+                .extracting(row -> row.workload() + " " + row.passed() + " " + row.bound())
                 .containsExactly("register 10 26 %", "set 1 of 10 99 %");
     }
 
