@@ -74,7 +74,7 @@ public final class BankWorkload implements SessionWorkload {
         return new BankClient(session.need(Transactions.class), guarded);
     }
 
-    /** Starts with one successful read, from which the checker learns the total balance. */
+    /** Starts with one successful read, so that the history shows the initial balances. */
     @Override
     public Generator generator(WorkloadOptions options) {
         return Generators.phases(Generators.untilOk(Generators.always(READ_ALL)), mixed());
@@ -105,6 +105,9 @@ public final class BankWorkload implements SessionWorkload {
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        return List.of(CheckerCatalog.named("bank", options));
+        // Only the initial balances of our own client are known; a foreign history may start from any others.
+        boolean known = options.ownRun() && options.initial() == null;
+        return List.of(
+                CheckerCatalog.named("bank", known ? options.withInitial(BankClient.initialBalances()) : options));
     }
 }
