@@ -39,9 +39,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs every example in {@code docs/checker-limits.md}, to keep that page in sync with the checkers. */
+/** Runs every example in {@code docs/concepts/checkers.md}, to keep that page in sync with the checkers. */
 class CheckerLimitsTest {
-    private static final Path PAGE = Path.of("../docs/checker-limits.md");
+    private static final Path PAGE = Path.of("../docs/concepts/checkers.md");
     private static final Map<String, Checker> CHECKERS = checkers();
 
     /** A table row: the checker, the history and the expected verdict. */

@@ -43,7 +43,7 @@ final class DoctorCommand extends Subcommand {
             names = "--hosts",
             split = ",",
             paramLabel = "LIST",
-            description = "SSH hosts for --env ssh. See docs/environments.md.")
+            description = "SSH hosts for --env ssh. See docs/how-to/use-containers-and-ssh.md.")
     private List<String> hosts = List.of();
 
     @Option(names = "--all", description = "Also show which faults work here, for each system and environment.")

@@ -29,7 +29,8 @@ final class ImagesCommand extends Subcommand {
 
     @Option(
             names = "--harness",
-            description = "Build an image of Schism itself, for nightly runs in Kubernetes; see docs/nightly.md.")
+            description =
+                    "Build an image of Schism itself, for nightly runs in Kubernetes; see docs/how-to/run-nightly-campaigns.md.")
     private boolean harness;
 
     @Option(names = "--list", description = "Only list the existing images.")

@@ -53,7 +53,8 @@ final class NightlyCommand extends Subcommand {
     @Option(
             names = "--matrix",
             paramLabel = "FILE",
-            description = "YAML file that selects targets, workloads and faults. See docs/nightly.md.")
+            description =
+                    "YAML file that selects targets, workloads and faults. See docs/how-to/run-nightly-campaigns.md.")
     private Optional<Path> matrix = Optional.empty();
 
     @Option(names = "--list", description = "Show what would be tested, without running anything.")

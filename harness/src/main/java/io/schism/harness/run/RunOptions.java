@@ -46,7 +46,7 @@ public final class RunOptions {
             names = "--hosts",
             split = ",",
             paramLabel = "LIST",
-            description = "SSH hosts for --env ssh. See docs/environments.md.")
+            description = "SSH hosts for --env ssh. See docs/how-to/use-containers-and-ssh.md.")
     private List<String> hosts = List.of();
 
     @Option(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/your-own-system.md, as its reader runs it: three processes and a client, given as a folder of classes. */
+/** The example of docs/how-to/test-your-own-system.md, as its reader runs it: three processes and a client, given as a folder of classes. */
 @Timeout(300)
 class OwnSystemTest {
     private static final Path EXAMPLE =

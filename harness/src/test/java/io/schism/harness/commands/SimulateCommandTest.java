@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SimulateCommandTest {
-    private static final Path GUIDE = Path.of("../docs/simulate.md");
+    private static final Path GUIDE = Path.of("../docs/how-to/simulate-elections.md");
 
     @TempDir
     Path directory;

@@ -27,7 +27,8 @@ class NightlySchemaTest {
     static Stream<String> validFiles() {
         return Stream.concat(
                 Stream.of(
-                        PublishedSchemas.examples("nightly.md", "yaml").get(0),
+                        PublishedSchemas.examples("how-to/run-nightly-campaigns.md", "yaml")
+                                .get(0),
                         "places: [{system: raft}]",
                         "targets: [{system: etcd, environment: ssh, hosts: [a], version: 3.5}]"),
                 Stream.of("2s", "1m30s", "0.5s", "250ms").map(limit -> "limits: {p99: " + limit + "}"));

@@ -16,7 +16,7 @@ final class BugPage {
                 `./schism bugs NAME` reproduces a known bug in released software. Then it makes the same run without the bug, the healthy twin, which
                 must pass. Without a name it tries all bugs. *Shown in* is how often the bug showed when it was last measured, *probability* the
                 95 % confidence interval for one run. The machine had two busy cores;
-                `./schism bugs NAME --repeat 10` measures again. [Some known bugs of etcd](../store.md) are not here, because no run shows them.
+                `./schism bugs NAME --repeat 10` measures again. [Some known bugs of etcd](../how-to/find-bugs-with-store.md) are not here, because no run shows them.
 
                 | bug | software | shown in | probability |
                 | --- | --- | --- | --- |

@@ -16,7 +16,7 @@ final class ElectionPage {
     private static final String BEGINNING = """
             # Simulated elections
 
-            How near `./schism simulate` comes to elections that were measured, and what it says of partitions. [How to use it](../simulate.md).
+            How near `./schism simulate` comes to elections that were measured, and what it says of partitions. [How to use it](../how-to/simulate-elections.md).
             Times are in milliseconds.
 
             ## Against Ongaro's dissertation

@@ -29,7 +29,7 @@ final class FaultPage {
             variant and target. Without a variant, Schism chooses among those of the intensity. `all,-corrupt-file` means all without `corrupt-file`.
             If you name a variant that does not work here, you get an error with the reason. `all` leaves out what does not work, and says so.
 
-            `--faults targeted` chooses each fault while the run goes on, to bring about [the situations in which systems fail](../store.md#aimed-faults).
+            `--faults targeted` chooses each fault while the run goes on, to bring about [the situations in which systems fail](../how-to/find-bugs-with-store.md#aimed-faults).
             It is the default of the workload `store`, unless one of the options below is given.
 
             | option | |

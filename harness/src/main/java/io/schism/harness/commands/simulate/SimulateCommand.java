@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "A fault consists of a time, an action, a target and a duration:",
             "  --fault '2s kill leader for 3s'         --fault '2s partition leader from others for 5s'",
             "  --fault '2s pause n2 for 400ms'         --fault '2s partition n1,n2 to n3' (one-way)",
-            "The result is simulated, not measured. docs/simulate.md says how accurate it is."
+            "The result is simulated, not measured. docs/how-to/simulate-elections.md says how accurate it is."
         })
 public final class SimulateCommand extends Subcommand {
     /** Whose elections. */

@@ -54,7 +54,7 @@ import picocli.CommandLine.Option;
             "  ./schism tune --system etcd --rtt 20ms --pause 500ms",
             "  ./schism tune --check heartbeat=100ms,election-timeout=1s --rtt 40ms --pause 500ms --max-outage 5s",
             "  ./schism tune --check session-timeout=5s --pause 3s --budget 90s",
-            "Exit codes: 0 the setting is good, 1 it is not, 2 it could not be measured. See docs/tuning.md."
+            "Exit codes: 0 the setting is good, 1 it is not, 2 it could not be measured. See docs/how-to/tune-timeouts.md."
         })
 public final class TuneCommand extends Subcommand {
     /** The last file that a search writes. */
@@ -91,7 +91,7 @@ public final class TuneCommand extends Subcommand {
             names = "--hosts",
             split = ",",
             paramLabel = "LIST",
-            description = "SSH hosts for --env ssh. See docs/environments.md.")
+            description = "SSH hosts for --env ssh. See docs/how-to/use-containers-and-ssh.md.")
     private List<String> hosts = List.of();
 
     @Option(

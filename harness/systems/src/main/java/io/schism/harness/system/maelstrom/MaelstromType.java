@@ -59,7 +59,7 @@ public final class MaelstromType implements SystemType {
     public String summary() {
         return "Your own nodes, in any language: programs that speak the [Maelstrom](https://github.com/jepsen-io/maelstrom)"
                 + " protocol, with one JSON message per line on standard input and output."
-                + " `--binary` specifies the program. See [the guide](../maelstrom.md).";
+                + " `--binary` specifies the program. See [the guide](../how-to/test-maelstrom-nodes.md).";
     }
 
     @Override
