@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * "node": reporting-node}} is an observation; {@code info} and {@code fail} completions are ignored. The first rule
  * skips observations without a leader, and the second skips those without a node. Each key is a separate election.
  *
- * <p>The anomalies are {@code two-leaders} and {@code term-went-back}: a node reported a lower term than in a call that
+ * <p>The anomalies are {@code two-leaders} and {@code term-decreased}: a node reported a lower term than in a call that
  * had already completed. Runs in one pass and ignores the budget.
  */
 public final class Election implements Checker {
@@ -100,7 +100,7 @@ public final class Election implements Checker {
         Map.Entry<Integer, Long> before = risen.floorEntry(history.pairOf(position));
         if (before != null && term < before.getValue()) {
             findings.add(
-                    "term-went-back",
+                    "term-decreased",
                     "Term decreased: " + voter.node() + " reported term " + term
                             + Amounts.at(history.get(position).time()) + ", but had already reported term "
                             + before.getValue()

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The anomalies are {@code stale-list}, {@code incomplete-list}, {@code mixed-list} (an object from a later
  * revision), {@code stale-cache}, {@code missed-event}, {@code early-bookmark}, {@code repeated-event},
- * {@code wrong-event}, {@code lost-update}, {@code double-create}, {@code refused-yet-done} and {@code vanished-early}.
+ * {@code wrong-event}, {@code lost-update}, {@code double-create}, {@code failed-write-applied} and {@code lease-expired-early}.
  * Ignores the budget.
  */
 public final class ApiObjects implements Checker {
@@ -111,12 +111,7 @@ public final class ApiObjects implements Checker {
 
     /** Returns the prefix of a violation message, such as {@code "Stale list: "}. */
     private static String label(String title) {
-        return switch (title) {
-            case "refused-yet-done" -> "Failed write applied: ";
-            case "vanished-early" -> "Lease expired early: ";
-            default ->
-                Character.toUpperCase(title.charAt(0)) + title.substring(1).replace('-', ' ') + ": ";
-        };
+        return Character.toUpperCase(title.charAt(0)) + title.substring(1).replace('-', ' ') + ": ";
     }
 
     /** Returns whether the same client received the missing event later. */
@@ -298,7 +293,7 @@ public final class ApiObjects implements Checker {
             Long revision = wanted == null ? null : written.get(wanted);
             if (revision != null) {
                 add(
-                        "refused-yet-done",
+                        "failed-write-applied",
                         place,
                         operation.f() + " " + object(String.valueOf(value.get("key")), wanted) + " "
                                 + operation.origin() + " failed"
@@ -347,7 +342,7 @@ public final class ApiObjects implements Checker {
                 long until = history.get(history.pairOf(i)).time() + number(value, "life") * 1_000_000;
                 if (end != null && toldOf.getOrDefault(key + "@" + end, until) < until) {
                     add(
-                            "vanished-early",
+                            "lease-expired-early",
                             i,
                             key + " was deleted at revision " + end + ", when its lease had at least "
                                     + Amounts.duration(until - toldOf.getOrDefault(key + "@" + end, until))

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * Completions may therefore report their {@code "term"} and their revision ({@code "at"}). A keep-alive then constrains
  * only reads at revisions that were reached in its term.
  *
- * <p>The anomalies are {@code died-early}, {@code outlived}, and {@code renewed-after-revocation}: a leader extended a
+ * <p>The anomalies are {@code expired-early}, {@code expired-late}, and {@code renewed-after-revocation}: a leader extended a
  * lease whose revocation was acknowledged in its own term. Runs in one pass and ignores the time budget.
  */
 public final class Lease implements Checker {
@@ -115,8 +115,8 @@ public final class Lease implements Checker {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("present", present);
         details.put("absent", absent);
-        details.put("expiredEarly", findings.count("died-early"));
-        details.put("expiredLate", findings.count("outlived"));
+        details.put("expiredEarly", findings.count("expired-early"));
+        details.put("expiredLate", findings.count("expired-late"));
         details.put("renewedAfterRevocation", findings.count("renewed-after-revocation"));
         details.put("renewedByStaleLeaders", terms.renewedByOldLeaders());
         return findings.result(
@@ -150,7 +150,7 @@ public final class Lease implements Checker {
                     .min()
                     .orElse(0);
             findings.add(
-                    "died-early",
+                    "expired-early",
                     "Lease expired early: " + reader + " did not find " + group.words(completion.key(), early.size())
                             + when + ", with at least " + millis(left) + " ms of the TTL left",
                     early.get(0).evidence(invocation, completion),
@@ -162,7 +162,7 @@ public final class Lease implements Checker {
                     .min()
                     .orElse(0);
             findings.add(
-                    "outlived",
+                    "expired-late",
                     "Lease expired late: " + reader + " still found " + group.words(completion.key(), late.size())
                             + when + ", at least " + millis(over) + " ms after the lease had ended",
                     late.get(0).evidence(invocation, completion),

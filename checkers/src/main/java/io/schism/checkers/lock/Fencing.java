@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * separate lock and resource. {@code info} and {@code fail} completions are ignored. The origin of a token is not
  * checked, because a resource can only compare tokens.
  *
- * <p>The anomalies are {@code token-reused}, {@code token-went-back} and {@code stale-token-accepted}. Runs in one pass
+ * <p>The anomalies are {@code token-reused}, {@code token-decreased} and {@code stale-token-accepted}. Runs in one pass
  * and ignores the time budget.
  */
 public final class Fencing implements Checker {
@@ -116,7 +116,7 @@ public final class Fencing implements Checker {
                 add("token-reused", "Fencing token reused", position, twin);
             } else if (before != null && before != History.NONE && token < tokenAt(before)) {
                 if (handedOut) {
-                    add("token-went-back", "Fencing token decreased", position, before);
+                    add("token-decreased", "Fencing token decreased", position, before);
                 } else {
                     add("stale-token-accepted", "Stale fencing token accepted", position, before);
                 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * definitely holds the lock from the completion of an {@code ok} acquire to the invocation of its release, whatever the
  * outcome of that release. Without a release, it holds the lock only until its last completed operation, because it may
  * then have crashed and lost its lease. An {@code info} acquire never counts as holding the lock. The anomaly is
- * {@code held-by-two}. Runs in one pass and ignores the time budget.
+ * {@code lock-held-twice}. Runs in one pass and ignores the time budget.
  *
  * <p>A lock that expires cannot guarantee mutual exclusion if its holder pauses. It can guarantee {@link Fencing}.
  */
@@ -46,7 +46,7 @@ public final class MutualExclusion implements Checker {
             for (Hold other : held) {
                 if (other.process() != hold.process()) {
                     findings.add(
-                            "held-by-two",
+                            "lock-held-twice",
                             contradiction(history, other, hold),
                             shown(history, other, hold),
                             Map.of("failing", history.get(hold.start()).index()));
@@ -56,7 +56,7 @@ public final class MutualExclusion implements Checker {
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("acquired", (long) holds.size());
-        details.put("overlappingHolds", findings.count("held-by-two"));
+        details.put("overlappingHolds", findings.count("lock-held-twice"));
         return findings.result(
                 details,
                 holds.isEmpty() ? "no lock was acquired" : null,

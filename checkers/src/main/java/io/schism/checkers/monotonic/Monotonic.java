@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * invocation, as a write does, is ignored, and so are {@code info} and {@code fail} completions. Each key is a separate
  * value.
  *
- * <p>The anomaly is {@code went-back}: a call returned a lower value than one that completed before it was invoked.
+ * <p>The anomaly is {@code non-monotonic-read}: a call returned a lower value than one that completed before it was invoked.
  * Runs in one pass and ignores the budget.
  */
 public final class Monotonic implements Checker {
@@ -80,7 +80,7 @@ public final class Monotonic implements Checker {
         }
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
         details.put("observations", observations);
-        details.put("regressions", findings.count("went-back"));
+        details.put("regressions", findings.count("non-monotonic-read"));
         return findings.result(
                 details,
                 observations == 0 ? "no ok operation returned an integer" : null,
@@ -95,7 +95,7 @@ public final class Monotonic implements Checker {
         Operation higher = history.get(before);
         Operation lower = history.get(after);
         findings.add(
-                "went-back",
+                "non-monotonic-read",
                 "Non-monotonic read: " + lower.f() + " " + lower.origin() + " returned " + lower.value()
                         + Amounts.at(lower.time()) + ", but " + higher.f() + " " + higher.origin()
                         + " had already returned " + higher.value() + Amounts.at(higher.time()),

@@ -152,7 +152,7 @@ final class ChangeLog {
                 String anomaly =
                         given.isEmpty() ? "Missed event" : right.isEmpty() ? "Unexpected event" : "Wrong event";
                 findings.add(
-                        "watch-disagrees",
+                        "wrong-event",
                         anomaly + " at revision " + position + ": a watch of " + watched + " " + completion.origin()
                                 + " delivered " + Entry.events(given, right) + Witnesses.time(completion)
                                 + "; expected " + Entry.events(right, given),
@@ -212,7 +212,7 @@ final class ChangeLog {
             return;
         }
         details.put("failing", completion.index());
-        findings.add("watch-disagrees", message, witnesses.operations(), details);
+        findings.add("wrong-event", message, witnesses.operations(), details);
     }
 
     /** Returns the keys attached to a lease at a revision. */
@@ -283,7 +283,7 @@ final class ChangeLog {
         for (Entry change : answer.changes()) {
             if (change.modified() < before) {
                 findings.add(
-                        "changes-out-of-order",
+                        "events-out-of-order",
                         "Events out of order: a watch from revision " + from + " "
                                 + history.get(place).origin() + " delivered revision " + change.modified() + " ("
                                 + change.event() + ")" + (before == from ? "" : " after revision " + before)
@@ -398,7 +398,7 @@ final class ChangeLog {
         Operation another = history.get(other.getValue().get(0));
         boolean sameNode = one.node() != null && one.node().equals(another.node());
         findings.add(
-                "members-disagree",
+                "watches-diverged",
                 (sameNode ? "Watches" : "Replicas") + " diverged at revision " + position + ": "
                         + Witnesses.watcher(one) + " delivered " + Entry.events(most.getKey(), other.getKey()) + ", "
                         + (sameNode ? "another watch on " : "") + Witnesses.watcher(another) + " delivered "
@@ -428,7 +428,7 @@ final class ChangeLog {
                     }
                     Operation completion = history.get(toldAt(position));
                     findings.add(
-                            "change-missing",
+                            "missing-event",
                             "Missing event before revision " + position + ": " + Witnesses.watcher(completion)
                                     + " delivered " + described(change) + Witnesses.time(completion)
                                     + (standing == null

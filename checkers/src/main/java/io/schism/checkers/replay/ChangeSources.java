@@ -97,7 +97,7 @@ final class ChangeSources {
         int other = maker(position);
         if (other >= 0) {
             return Optional.of(new Suspect(
-                            "position-shared",
+                            "revision-used-twice",
                             completion,
                             "Revision used twice: " + Witnesses.request(history.get(other)) + " and "
                                     + Witnesses.request(operation) + " were both acknowledged at revision " + position,
@@ -185,7 +185,7 @@ final class ChangeSources {
             }
             if (early > 0 && possible.isEmpty()) {
                 suspect(
-                                "lease-ended-early",
+                                "lease-expired-early",
                                 position,
                                 "Lease expired early at revision " + position + ": " + delivery(position, changes)
                                         + ", when lease " + lease + " had at least " + Amounts.duration(early)
@@ -280,7 +280,7 @@ final class ChangeSources {
     private void written(long position, Entry change, List<Integer> writers) {
         if (writers.isEmpty()) {
             suspect(
-                    "unasked-change",
+                    "unexpected-write",
                     position,
                     "Unexpected write at revision " + position + ": " + delivery(position, List.of(change))
                             + ", which no client wrote",
@@ -305,19 +305,19 @@ final class ChangeSources {
             if (completion.type() == Operation.Type.FAIL) {
                 String message = "Failed write applied: " + subject + " failed" + Witnesses.time(completion) + ", but "
                         + itsEvent + "appears at revision " + position;
-                suspect("refused-yet-done", position, message, writer, change);
+                suspect("failed-write-applied", position, message, writer, change);
             } else {
                 Object returned = completion.value() instanceof Map<?, ?> response ? response.get("at") : null;
                 String message = "Write applied twice: " + subject + " was acknowledged"
                         + (returned == null ? "" : " at revision " + returned) + " and " + itsEvent
                         + "also appears at revision " + position;
-                suspect("done-twice", position, message, writer, change);
+                suspect("write-applied-twice", position, message, writer, change);
             }
             return;
         }
         if (taken.containsKey(writer)) {
             suspect(
-                            "done-twice",
+                            "write-applied-twice",
                             position,
                             "Write applied twice: " + subject + " was applied at revision " + taken.get(writer)
                                     + " and " + itsEvent + "also appears at revision " + position,
@@ -393,7 +393,7 @@ final class ChangeSources {
             if (!find(position, candidates, given, new HashSet<>())) {
                 Entry change = log.at(position).get(0);
                 Suspect unasked = suspect(
-                        "unasked-change",
+                        "unexpected-write",
                         position,
                         "Unexpected change at revision " + position + ": " + delivery(position, log.at(position))
                                 + (possible.isEmpty()

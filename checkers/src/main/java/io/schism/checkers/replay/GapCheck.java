@@ -203,7 +203,7 @@ final class GapCheck {
         acknowledged.computeIfAbsent(key, each -> new TreeMap<>()).put(step.revision(), change);
         List<Change> same = byRevision.computeIfAbsent(step.revision(), each -> new ArrayList<>());
         if (step.revision() > end && !same.isEmpty() && same.get(0).source() != step.index()) {
-            report("position-shared", "Revision used twice", step, "revision " + step.revision(), same.get(0));
+            report("revision-used-twice", "Revision used twice", step, "revision " + step.revision(), same.get(0));
         }
         same.add(change);
     }
@@ -270,13 +270,20 @@ final class GapCheck {
         int completion = history.pairOf(writer);
         if (outcome(writer) == Operation.Type.FAIL) {
             Change change = new Change(entry.key(), entry.modified(), false, null, completion);
-            report("refused-yet-done", "Failed write applied", step, returned, change, " failed", entry);
+            report("failed-write-applied", "Failed write applied", step, returned, change, " failed", entry);
         } else if (outcome(writer) == Operation.Type.OK
                 && history.get(completion).value() instanceof Map<?, ?> response
                 && response.get("at") instanceof Long revision
                 && revision != entry.modified()) {
             Change change = new Change(entry.key(), revision, false, null, completion);
-            report("done-twice", "Write applied at another revision", step, returned, change, proof(change), entry);
+            report(
+                    "write-applied-twice",
+                    "Write applied at another revision",
+                    step,
+                    returned,
+                    change,
+                    proof(change),
+                    entry);
         }
     }
 
@@ -321,7 +328,7 @@ final class GapCheck {
                         watch.watched() == null || watch.watched().keys().contains(change.key());
                 if (watched && !delivered.contains(List.<Object>of(change.key(), change.revision()))) {
                     String observation = "no event for " + change.key() + " at revision " + change.revision();
-                    report("watch-disagrees", "Missed event", step, observation, change);
+                    report("wrong-event", "Missed event", step, observation, change);
                 }
             }
         }

@@ -41,17 +41,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Invocations are {@link StoreRequest}s, and {@code ok} completions are {@link StoreAnswer}s. The checks are:
  *
  * <ul>
- *   <li>The log: members agree, events are ordered, and versions are consecutive ({@code members-disagree},
- *       {@code changes-out-of-order}, {@code change-missing}).
- *   <li>Watches of some keys: their events and prev_kv match the log ({@code watch-disagrees}).
- *   <li>Responses: each matches the state at its revision ({@code wrong-answer}).
+ *   <li>The log: members agree, events are ordered, and versions are consecutive ({@code watches-diverged},
+ *       {@code events-out-of-order}, {@code missing-event}).
+ *   <li>Watches of some keys: their events and prev_kv match the log ({@code wrong-event}).
+ *   <li>Responses: each matches the state at its revision ({@code wrong-response}).
  *   <li>Writes: an acknowledged write appears completely at its revision ({@code lost-write}), and every change belongs
- *       to exactly one request ({@code position-shared}, {@code unasked-change}, {@code done-twice},
- *       {@code refused-yet-done}, {@code torn-write}).
+ *       to exactly one request ({@code revision-used-twice}, {@code unexpected-write}, {@code write-applied-twice},
+ *       {@code failed-write-applied}, {@code torn-write}).
  *   <li>Real-time order: no response has a lower revision than any client had observed when the request was sent
  *       ({@code stale-read}, {@code write-out-of-order}). Serializable reads are exempt.
- *   <li>Leases: keys live exactly as long as their lease ({@code lease-ended-early}, {@code lease-never-ended},
- *       {@code lease-left-keys}, {@code lease-outlived}, {@code lease-granted-twice}).
+ *   <li>Leases: keys live exactly as long as their lease ({@code lease-expired-early}, {@code lease-never-expired},
+ *       {@code key-survived-revocation}, {@code revoked-lease-accepted}, {@code lease-granted-twice}).
  *   <li>Locks: a lock is not granted while an older waiter's key exists ({@code lock-held-twice}), and a release
  *       deletes the key ({@code lock-not-released}).
  * </ul>
@@ -134,7 +134,7 @@ public final class Replay implements Checker {
             }
             // Released etcd versions expire leases early. Report that last, so that it cannot hide another violation.
             suspects.sort(
-                    Comparator.comparing((Suspect suspect) -> suspect.title().equals("lease-ended-early"))
+                    Comparator.comparing((Suspect suspect) -> suspect.title().equals("lease-expired-early"))
                             .thenComparingInt(Suspect::index));
             suspects.forEach(suspect -> suspect.report(history, log, sources, leases, findings));
             return result();
@@ -197,7 +197,7 @@ public final class Replay implements Checker {
                 long overdue = leases.overdue(entry.lease(), sent.time(), answer.leader(), healed);
                 if (overdue > 0) {
                     suspect(
-                                    "lease-never-ended",
+                                    "lease-never-expired",
                                     place,
                                     "Lease never expired: lease " + entry.lease() + " had no keep-alive for "
                                             + Amounts.duration(overdue)
@@ -331,7 +331,7 @@ public final class Replay implements Checker {
             Contradiction contradiction = execution.contradiction();
             if (contradiction != null) {
                 suspect(
-                                "wrong-answer",
+                                "wrong-response",
                                 place,
                                 "Wrong response at revision " + answer.position() + ": " + request + " "
                                         + history.get(place).origin() + " returned " + contradiction.observed()
@@ -343,7 +343,7 @@ public final class Replay implements Checker {
             for (Entry change : execution.changes()) {
                 if (change.lease() != 0 && leases.revokedBefore(change.lease(), invocation)) {
                     suspect(
-                                    "lease-outlived",
+                                    "revoked-lease-accepted",
                                     place,
                                     "Revoked lease accepted: " + returned(place, request, answer.position())
                                             + ", but its lease " + change.lease()
@@ -402,7 +402,7 @@ public final class Replay implements Checker {
             }
             if (answer.created() != 0 && answer.created() != own.created()) {
                 suspect(
-                        "wrong-answer",
+                        "wrong-response",
                         place,
                         "Wrong response at revision " + answer.position() + ": " + request + " "
                                 + history.get(place).origin() + " returned " + own.key() + " with create_revision="
@@ -450,7 +450,7 @@ public final class Replay implements Checker {
         private void revoked(int place, Revoke request, long position) {
             for (Entry entry : log.ofLease(request.lease(), position)) {
                 suspect(
-                        "lease-left-keys",
+                        "key-survived-revocation",
                         place,
                         "Key survived revocation: " + returned(place, request, position) + ", but its key "
                                 + entry.key() + " still existed",

@@ -47,7 +47,7 @@ record Copies(Answers answers) {
             compared++;
             if (differ(copies)) {
                 findings.add(
-                        "unequal-copies",
+                        "replicas-diverged",
                         "Replicas diverged at revision " + each.getKey().position() + ": the state hashes differ, "
                                 + camps(copies),
                         List.of(),
@@ -85,7 +85,7 @@ record Copies(Answers answers) {
                         .map(each -> "revision " + each.getKey() + " on " + String.join(", ", each.getValue()))
                         .collect(Collectors.joining(" but "));
                 findings.add(
-                        "unequal-copies",
+                        "replicas-diverged",
                         "Replicas diverged at applied index " + applied + ": " + where,
                         List.of(),
                         details);

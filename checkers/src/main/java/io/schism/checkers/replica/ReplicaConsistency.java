@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * result has four parts:
  *
  * <ul>
- *   <li>{@code terms}: terms never decrease and votes never change ({@code term-went-back}, {@code vote-changed}).
+ *   <li>{@code terms}: terms never decrease and votes never change ({@code term-decreased}, {@code vote-changed}).
  *   <li>{@code leaders}: a term has at most one leader ({@code two-leaders}).
  *   <li>{@code applied}: no entry is applied before it is committed ({@code applied-before-committed}).
- *   <li>{@code state-hashes}: all nodes have the same state at the same log index ({@code unequal-copies}).
+ *   <li>{@code state-hashes}: all nodes have the same state at the same log index ({@code replicas-diverged}).
  * </ul>
  *
  * <p>Only the faults are read from the history. A part is unknown if responses are missing. Terms and leaders are

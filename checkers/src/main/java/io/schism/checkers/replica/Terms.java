@@ -48,7 +48,7 @@ record Terms(Answers answers, Faults troubles) {
             }
             if (bound != null && now.term() < bound.term()) {
                 findings.add(
-                        "term-went-back",
+                        "term-decreased",
                         "Term decreased: " + now.node() + " reported term " + now.term()
                                 + Amounts.at(now.occasion().answered()) + ", but had already reported term "
                                 + bound.term() + Amounts.at(bound.occasion().answered()),

@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
  * The anomalies are:
  *
  * <ul>
- *   <li>{@code order-lost}: the order vanished while it was being placed.
- *   <li>{@code half-done}: a settled order has some but not all of its steps.
- *   <li>{@code step-missing}: an order was acknowledged as complete but lacks a step.
- *   <li>{@code not-undone}: an order was compensated or failed but still has a step.
- *   <li>{@code out-of-order}: a step is present although an earlier step is not.
+ *   <li>{@code lost-order}: the order vanished while it was being placed.
+ *   <li>{@code incomplete-saga}: a settled order has some but not all of its steps.
+ *   <li>{@code missing-step}: an order was acknowledged as complete but lacks a step.
+ *   <li>{@code missing-compensation}: an order was compensated or failed but still has a step.
+ *   <li>{@code steps-out-of-order}: a step is present although an earlier step is not.
  * </ul>
  *
  * <p>Indeterminate place and settle operations impose no constraint. Runs in one pass and ignores the budget.
@@ -96,7 +96,7 @@ public final class Saga implements Checker {
     private static void lost(History history, int position, Map<?, ?> value, Findings findings) {
         Operation placing = history.get(position);
         findings.add(
-                "order-lost",
+                "lost-order",
                 "Lost order: process " + placing.process() + " started order " + value.get("order")
                         + ", but it no longer existed" + Amounts.at(placing.time()),
                 List.of(history.get(history.pairOf(position)), placing),
@@ -139,7 +139,8 @@ public final class Saga implements Checker {
         String found = "process " + inspection.process() + " found order " + order + " with " + describe(steps)
                 + Amounts.at(inspection.time());
         if (done > 0 && steps.subList(0, (int) done).contains(false)) {
-            findings.add("out-of-order", "Steps out of order: " + found, List.of(invocation, inspection), Map.of());
+            findings.add(
+                    "steps-out-of-order", "Steps out of order: " + found, List.of(invocation, inspection), Map.of());
         }
         Integer settled = known.settled.get(order);
         if (settled != null && settled < begin) {
@@ -148,7 +149,7 @@ public final class Saga implements Checker {
             }
             if (done != 0 && done != steps.size()) {
                 findings.add(
-                        "half-done",
+                        "incomplete-saga",
                         "Incomplete saga: " + found + ", after the order was settled",
                         List.of(known.at(settled), invocation, inspection),
                         Map.of());
@@ -160,14 +161,14 @@ public final class Saga implements Checker {
         }
         if (known.whole(end) && done < steps.size()) {
             findings.add(
-                    "step-missing",
+                    "missing-step",
                     "Missing step: " + found + ", after the order was acknowledged as complete",
                     List.of(known.at(end), invocation, inspection),
                     Map.of());
         }
         if (!known.whole(end) && done > 0) {
             findings.add(
-                    "not-undone",
+                    "missing-compensation",
                     "Missing compensation: " + found + known.undone(end),
                     List.of(known.at(end), invocation, inspection),
                     Map.of());

@@ -60,11 +60,11 @@ class GapCheckTest {
                                | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":1000} ~ 1 invoke get {"key":"b","serializable":true} ~ 1 ok get {"at":999,"count":0}
             write-out-of-order | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":1000} ~ 1 invoke put {"key":"c","value":"w"} ~ 1 ok put {"at":999}
                                | 1 invoke put {"key":"b","value":"z"} ~ 2 invoke put {"key":"c","value":"w"} ~ 1 ok put {"at":1000} ~ 2 ok put {"at":999}
-            position-shared    | 1 invoke put {"key":"b","value":"z"} ~ 2 invoke put {"key":"c","value":"w"} ~ 1 ok put {"at":1000} ~ 2 ok put {"at":1000}
-            refused-yet-done   | 1 invoke put {"key":"b","value":"z"} ~ 1 fail put null ~ 2 invoke get {"key":"b"} ~ 2 ok get {"at":1000,"count":1,"entries":[["b",999,"z",1,999]]}
+            revision-used-twice    | 1 invoke put {"key":"b","value":"z"} ~ 2 invoke put {"key":"c","value":"w"} ~ 1 ok put {"at":1000} ~ 2 ok put {"at":1000}
+            failed-write-applied   | 1 invoke put {"key":"b","value":"z"} ~ 1 fail put null ~ 2 invoke get {"key":"b"} ~ 2 ok get {"at":1000,"count":1,"entries":[["b",999,"z",1,999]]}
                                | 1 invoke put {"key":"b","value":"z"} ~ 1 info put null ~ 2 invoke get {"key":"b"} ~ 2 ok get {"at":1000,"count":1,"entries":[["b",999,"z",1,999]]}
-            done-twice         | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":998} ~ 2 invoke get {"key":"b"} ~ 2 ok get {"at":1000,"count":1,"entries":[["b",999,"z",2,998]]}
-            watch-disagrees    | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":1000} ~ 9 invoke changes {"from":999} ~ 9 ok changes {"at":1000}
+            write-applied-twice         | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":998} ~ 2 invoke get {"key":"b"} ~ 2 ok get {"at":1000,"count":1,"entries":[["b",999,"z",2,998]]}
+            wrong-event    | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":1000} ~ 9 invoke changes {"from":999} ~ 9 ok changes {"at":1000}
                                | 1 invoke put {"key":"b","value":"z"} ~ 1 ok put {"at":1000} ~ 9 invoke changes {"from":999,"key":"a"} ~ 9 ok changes {"at":1000}
             """)
     void reportsOnlyWhatNoGapCanExplain(String anomaly, String afterTheGap) {

@@ -50,7 +50,7 @@ class ReplayTest {
                 """ + WRITES + """
                 1 ok get {"at":4,"count":2,"entries":[["a",3,"y",2,2],["b",4,"z",1,4]]}
                 """ + LOG),
-        READ_WITH_A_VALUE_OF_ANOTHER_REVISION(Verdict.INVALID, "wrong-answer", """
+        READ_WITH_A_VALUE_OF_ANOTHER_REVISION(Verdict.INVALID, "wrong-response", """
                 1 invoke get {"key":"a"}
                 """ + WRITES + """
                 1 ok get {"at":3,"count":1,"entries":[["a",2,"x",1,2]]}
@@ -71,11 +71,12 @@ class ReplayTest {
                 1 invoke get {"key":"b","at":5}
                 1 ok get {"at":6,"count":1,"entries":[["b",4,"z",1,4]]}
                 """),
-        WRONG_READ_OF_AN_OLD_REVISION_RETURNED_AFTER_THE_LOG_ENDS(Verdict.INVALID, "wrong-answer", WRITES + LOG + """
+        WRONG_READ_OF_AN_OLD_REVISION_RETURNED_AFTER_THE_LOG_ENDS(
+                Verdict.INVALID, "wrong-response", WRITES + LOG + """
                 1 invoke get {"key":"b","at":5}
                 1 ok get {"at":6,"count":0}
                 """),
-        READ_OF_AN_OLD_REVISION_WITH_A_NEWER_VALUE(Verdict.INVALID, "wrong-answer", WRITES + """
+        READ_OF_AN_OLD_REVISION_WITH_A_NEWER_VALUE(Verdict.INVALID, "wrong-response", WRITES + """
                 1 invoke get {"key":"a","at":2}
                 1 ok get {"at":5,"count":1,"entries":[["a",3,"y",2,2]]}
                 """ + LOG),
@@ -89,12 +90,14 @@ class ReplayTest {
                                 .replace("0 ok delete", "1 ok delete")
                         + LOG),
         FAILED_WRITE_THAT_WAS_APPLIED(
-                Verdict.INVALID, "refused-yet-done", WRITES.replace("0 ok put {\"at\":4}", "0 fail put null") + LOG),
+                Verdict.INVALID,
+                "failed-write-applied",
+                WRITES.replace("0 ok put {\"at\":4}", "0 fail put null") + LOG),
         CHANGE_WITHOUT_A_REQUEST(
-                Verdict.INVALID, "unasked-change", WRITES.replaceAll("(?s)0 invoke delete.*", "") + LOG),
+                Verdict.INVALID, "unexpected-write", WRITES.replaceAll("(?s)0 invoke delete.*", "") + LOG),
         INDETERMINATE_DELETION_THAT_WAS_APPLIED(
                 Verdict.VALID, "", WRITES.replaceAll("0 ok delete.*", "0 info delete null") + LOG),
-        ONE_INDETERMINATE_DELETION_CANNOT_HAPPEN_TWICE(Verdict.INVALID, "unasked-change", """
+        ONE_INDETERMINATE_DELETION_CANNOT_HAPPEN_TWICE(Verdict.INVALID, "unexpected-write", """
                 0 invoke put {"key":"a","value":"x"}
                 0 ok put {"at":2}
                 0 invoke delete {"key":"a"}
@@ -105,16 +108,16 @@ class ReplayTest {
                 9 ok changes {"at":5,"changes":[["a",2,"x",1,2],["a",3],["a",4,"y",1,4],["a",5]]}
                 """),
         APPENDS_OF_WHICH_ONE_IS_INDETERMINATE(Verdict.VALID, "", appends(2)),
-        INDETERMINATE_APPEND_APPLIED_TWICE(Verdict.INVALID, "unasked-change", appends(3)),
-        MEMBERS_THAT_DISAGREE(Verdict.INVALID, "members-disagree", WRITES + LOG + """
+        INDETERMINATE_APPEND_APPLIED_TWICE(Verdict.INVALID, "unexpected-write", appends(3)),
+        MEMBERS_THAT_DISAGREE(Verdict.INVALID, "watches-diverged", WRITES + LOG + """
                 8 invoke changes {"from":3}
                 8 ok changes {"at":5,"changes":[["a",3,"y",2,2],["a",5]]}
                 """),
         WATCH_OF_ONE_KEY(Verdict.VALID, "", WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"a\",5]")),
-        WATCH_OF_ONE_KEY_THAT_MISSES_A_CHANGE(Verdict.INVALID, "watch-disagrees", WRITES + LOG + watchOfA("[\"a\",5]")),
+        WATCH_OF_ONE_KEY_THAT_MISSES_A_CHANGE(Verdict.INVALID, "wrong-event", WRITES + LOG + watchOfA("[\"a\",5]")),
         WATCH_OF_ONE_KEY_THAT_DELIVERS_ANOTHER_KEY(
                 Verdict.INVALID,
-                "watch-disagrees",
+                "wrong-event",
                 WRITES + LOG + watchOfA("[\"a\",3,\"y\",2,2],[\"b\",4,\"z\",1,4],[\"a\",5]")),
         WATCH_OF_ONE_KEY_MAKES_NO_LOG(
                 Verdict.UNKNOWN,
@@ -126,25 +129,25 @@ class ReplayTest {
                 9 invoke changes {"from":1}
                 9 ok changes {"at":2,"changes":[["a",2,"x",1,2]]}
                 """),
-        TRANSACTION_THAT_TOOK_THE_WRONG_BRANCH(Verdict.INVALID, "wrong-answer", """
+        TRANSACTION_THAT_TOOK_THE_WRONG_BRANCH(Verdict.INVALID, "wrong-response", """
                 0 invoke txn {"if":[["a","version",">",0]],"then":[["put",{"key":"a","value":"x"}]]}
                 0 ok txn {"at":2,"succeeded":true,"answers":[{"at":2}]}
                 9 invoke changes {"from":1}
                 9 ok changes {"at":2,"changes":[["a",2,"x",1,2]]}
                 """),
-        TWO_WRITES_AT_ONE_REVISION(Verdict.INVALID, "position-shared", WRITES + """
+        TWO_WRITES_AT_ONE_REVISION(Verdict.INVALID, "revision-used-twice", WRITES + """
                 1 invoke put {"key":"b","value":"w"}
                 1 ok put {"at":4}
                 """ + LOG),
         LEASE_THAT_ENDED_IN_TIME(Verdict.VALID, "", lease(2_500)),
-        LEASE_THAT_ENDED_EARLY(Verdict.INVALID, "lease-ended-early", lease(1_500)),
-        LEASE_RENEWED_AT_ANOTHER_LEADER_THAT_ENDED_EARLY(Verdict.INVALID, "lease-ended-early", renewed("", "")),
+        LEASE_THAT_ENDED_EARLY(Verdict.INVALID, "lease-expired-early", lease(1_500)),
+        LEASE_RENEWED_AT_ANOTHER_LEADER_THAT_ENDED_EARLY(Verdict.INVALID, "lease-expired-early", renewed("", "")),
         LEASE_RENEWED_AT_ANOTHER_LEADER_IN_A_LATER_TERM(Verdict.VALID, "", renewed(",\"term\":1", ",\"term\":2")),
         LEASE_RENEWED_BY_A_STALE_LEADER(Verdict.VALID, "", renewed(",\"leader\":1", ",\"leader\":1") + grantIn(2)),
         LEASE_RENEWED_BY_THE_LEADER_UNDER_WHICH_IT_ENDED_EARLY(
-                Verdict.INVALID, "lease-ended-early", renewed(",\"leader\":1", ",\"leader\":2") + grantIn(2)),
+                Verdict.INVALID, "lease-expired-early", renewed(",\"leader\":1", ",\"leader\":2") + grantIn(2)),
         LEASE_RENEWED_BY_A_LEADER_THAT_STILL_GRANTED_AFTERWARDS(
-                Verdict.INVALID, "lease-ended-early", grantAfterRenewal(1_520)),
+                Verdict.INVALID, "lease-expired-early", grantAfterRenewal(1_520)),
         LEASE_RENEWED_WHILE_THE_LAST_GRANT_OF_ITS_LEADER_WAS_UNDER_WAY(Verdict.VALID, "", grantAfterRenewal(1_505)),
         LEASE_THAT_ENDED_EARLY_HIDES_NOTHING(Verdict.INVALID, "stale-read", lease(1_500) + """
                 1 invoke get {"key":"b"} @1600
@@ -157,16 +160,16 @@ class ReplayTest {
                         """, 4, ",[\"a\",4,\"x\",1,4]")),
         COMPARISON_OF_A_RANGE_THAT_HOLDS_FOR_ALL(Verdict.VALID, "", compared("\"a\",\"version\",\">\",0,\"c\"")),
         COMPARISON_OF_A_RANGE_THAT_HOLDS_FOR_THE_FIRST(
-                Verdict.INVALID, "wrong-answer", compared("\"a\",\"version\",\">\",1,\"c\"")),
+                Verdict.INVALID, "wrong-response", compared("\"a\",\"version\",\">\",1,\"c\"")),
         COMPARISON_OF_AN_EMPTY_RANGE_THAT_HOLDS(Verdict.VALID, "", compared("\"c\",\"version\",\"=\",0,\"d\"")),
         COMPARISON_OF_AN_EMPTY_RANGE_THAT_DOES_NOT(
-                Verdict.INVALID, "wrong-answer", compared("\"c\",\"version\",\">\",0,\"d\"")),
+                Verdict.INVALID, "wrong-response", compared("\"c\",\"version\",\">\",0,\"d\"")),
         WATCH_WITH_CORRECT_PREV_KV(Verdict.VALID, "", WRITES + LOG + before(X + "," + Y)),
-        WATCH_WITH_MISSING_PREV_KV(Verdict.INVALID, "watch-disagrees", WRITES + LOG + before(Y)),
+        WATCH_WITH_MISSING_PREV_KV(Verdict.INVALID, "wrong-event", WRITES + LOG + before(Y)),
         WATCH_WITHOUT_COMPACTED_PREV_KV(Verdict.VALID, "", WRITES + LOG + COMPACTION + before(Y)),
         WATCH_WITH_WRONG_COMPACTED_PREV_KV(
-                Verdict.INVALID, "watch-disagrees", WRITES + LOG + COMPACTION + before(Y + "," + Y)),
-        LEASE_THAT_NEVER_ENDS(Verdict.INVALID, "lease-never-ended", abandoned("", 14_100, 1)),
+                Verdict.INVALID, "wrong-event", WRITES + LOG + COMPACTION + before(Y + "," + Y)),
+        LEASE_THAT_NEVER_ENDS(Verdict.INVALID, "lease-never-expired", abandoned("", 14_100, 1)),
         LEASE_THAT_ENDS_LATE(Verdict.VALID, "", abandoned("", 14_000, 1)),
         LEASE_THAT_A_NEW_LEADER_PROLONGS(Verdict.VALID, "", abandoned("", 14_100, 2)),
         LEASE_THAT_MAY_HAVE_BEEN_RENEWED(Verdict.VALID, "", abandoned("""
@@ -181,7 +184,7 @@ class ReplayTest {
                 """, 14_100, 1)),
         CAMPAIGN_WON_AFTER_THE_LOG_ENDS(Verdict.VALID, "", campaigns("", 3, "")),
         CAMPAIGN_WITH_WRONG_CREATE_REVISION(
-                Verdict.INVALID, "wrong-answer", campaigns("", 3, "").replace("\"created\":3", "\"created\":1")),
+                Verdict.INVALID, "wrong-response", campaigns("", 3, "").replace("\"created\":3", "\"created\":1")),
         MALFORMED_REQUEST_AND_RESPONSE(Verdict.UNKNOWN, "", WRITES + LOG + """
                 1 invoke changes {"from":1,"until":"x"}
                 1 fail changes null
@@ -192,7 +195,7 @@ class ReplayTest {
                 1 invoke revoke null
                 1 fail revoke null
                 """),
-        PUT_WITH_A_REVOKED_LEASE(Verdict.INVALID, "lease-outlived", """
+        PUT_WITH_A_REVOKED_LEASE(Verdict.INVALID, "revoked-lease-accepted", """
                 0 invoke grant {"seconds":2}
                 0 ok grant {"at":1,"lease":7,"seconds":2}
                 0 invoke revoke {"lease":7}

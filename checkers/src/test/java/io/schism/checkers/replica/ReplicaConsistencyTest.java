@@ -48,7 +48,7 @@ class ReplicaConsistencyTest {
         standing("n2", 2, "n1");
         standing("n2", 2, "n1");
 
-        assertViolation("term-went-back", "Term decreased: n2 reported term 2, but had already reported term 3");
+        assertViolation("term-decreased", "Term decreased: n2 reported term 2, but had already reported term 3");
     }
 
     @Test
@@ -74,7 +74,7 @@ class ReplicaConsistencyTest {
         fault("kill", "healed", "n2");
         standing("n2", 1, null);
 
-        assertViolation("term-went-back", "Term decreased: n2 reported term 1, but had already reported term 3");
+        assertViolation("term-decreased", "Term decreased: n2 reported term 1, but had already reported term 3");
     }
 
     @Test
@@ -171,7 +171,8 @@ class ReplicaConsistencyTest {
         copy("n2", 120, 0, 8);
         copy("n3", 120, 0, 7);
 
-        assertViolation("unequal-copies", "Replicas diverged at revision 120: the state hashes differ, n1, n3 vs. n2");
+        assertViolation(
+                "replicas-diverged", "Replicas diverged at revision 120: the state hashes differ, n1, n3 vs. n2");
     }
 
     @Test
@@ -180,7 +181,7 @@ class ReplicaConsistencyTest {
         healthy();
 
         assertViolation(
-                "unequal-copies", "Replicas diverged at revision 100: the state hashes differ, n1, n2, n3 vs. n2");
+                "replicas-diverged", "Replicas diverged at revision 100: the state hashes differ, n1, n2, n3 vs. n2");
     }
 
     @Test
@@ -209,7 +210,7 @@ class ReplicaConsistencyTest {
         place("n3", 2310, 1174);
 
         assertViolation(
-                "unequal-copies",
+                "replicas-diverged",
                 "Replicas diverged at applied index 2310: revision 1174 on n1, n3 but revision 1173 on n2");
     }
 
@@ -255,7 +256,7 @@ class ReplicaConsistencyTest {
         told.add(new Copy("n2", new Occasion(++now, ++now, false), 100, 0, 7));
 
         assertViolation(
-                "unequal-copies", "Replicas diverged at revision 100: the state hashes differ, n1, n2, n3 vs. n2");
+                "replicas-diverged", "Replicas diverged at revision 100: the state hashes differ, n1, n2, n3 vs. n2");
     }
 
     @Test
@@ -315,7 +316,7 @@ class ReplicaConsistencyTest {
 
         copy("n2", 100, 0, 8);
 
-        assertViolation("unequal-copies", "Replicas diverged at revision 100");
+        assertViolation("replicas-diverged", "Replicas diverged at revision 100");
     }
 
     @Test
@@ -339,7 +340,7 @@ class ReplicaConsistencyTest {
         healthy();
         restoredCluster();
 
-        assertThat(anomalies()).contains("two-leaders", "term-went-back", "vote-changed", "unequal-copies");
+        assertThat(anomalies()).contains("two-leaders", "term-decreased", "vote-changed", "replicas-diverged");
     }
 
     @ParameterizedTest

@@ -54,7 +54,7 @@ final class Counterexample {
             case "nonlinearizable" -> olderVersion();
             case "duplicate-elements" -> addedTwice();
             case "wrong-total" -> wrongTotal();
-            case "held-by-two" -> heldByTwo();
+            case "lock-held-twice" -> heldByTwo();
             case "stale-token-accepted" -> staleToken();
             default -> List.of();
         };

@@ -77,7 +77,7 @@ final class UnsavedWrites {
             Operation sent = history.get(history.pairOf(i));
             if (sent.time() > loss.stalled() && answer.time() < loss.dead()) {
                 findings.add(
-                        "unsaved-write",
+                        "unsynced-write",
                         "a " + answer.f()
                                 + " was sent and acknowledged while no node could sync. Then the power of all nodes failed, so it is lost",
                         List.of(sent, answer),

@@ -288,7 +288,7 @@ class CheckCommandTest {
 
         assertThat(unequal.exit()).isEqualTo(1);
         assertThat(unequal.out()).contains("Replicas diverged at revision 9: the state hashes differ, n1 vs. n2");
-        assertThat(page).content().contains("unequal-copies").doesNotContain("Operations as a table");
+        assertThat(page).content().contains("replicas-diverged").doesNotContain("Operations as a table");
         assertThat(damaged.exit()).isEqualTo(64);
         assertThat(damaged.err()).contains("replicas.jsonl, line 1").hasLineCount(1);
     }

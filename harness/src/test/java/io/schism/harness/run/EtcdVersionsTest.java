@@ -82,7 +82,7 @@ class EtcdVersionsTest {
                 .toList();
         return broken.size() == 1
                 && broken.get(0).details().get("anomalies") instanceof Map<?, ?> anomalies
-                && anomalies.keySet().equals(Set.of("lease-ended-early"));
+                && anomalies.keySet().equals(Set.of("lease-expired-early"));
     }
 
     /** Faults that did not show an effect or were not undone. One that is left out beside another is no failure of etcd or ours. */

@@ -57,10 +57,10 @@ final class EndedLease {
      */
     private Stream<RecordedCall> renewals() {
         List<RecordedCall> shown = facts.contradiction().calls();
-        if (facts.contradiction().title().equals("died-early")) {
+        if (facts.contradiction().title().equals("expired-early")) {
             return shown.stream().filter(EndedLease::renews);
         }
-        if (!facts.contradiction().title().equals("lease-ended-early")) {
+        if (!facts.contradiction().title().equals("lease-expired-early")) {
             return Stream.empty();
         }
         List<Object> leases = shown.stream()

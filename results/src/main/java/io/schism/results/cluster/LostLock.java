@@ -24,7 +24,7 @@ final class LostLock {
      * Detects that another client acquired the lock while its holder was stalled, or was busy and had not released it.
      */
     Optional<Cause> takenMeanwhile() {
-        boolean two = facts.contradiction().title().equals("held-by-two");
+        boolean two = facts.contradiction().title().equals("lock-held-twice");
         if (!two && !facts.contradiction().title().equals("stale-token-accepted")) {
             return Optional.empty();
         }

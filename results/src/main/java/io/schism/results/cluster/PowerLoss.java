@@ -46,7 +46,7 @@ final class PowerLoss {
 
     /** Detects that the store restarted from an older state and reused revisions for different changes. */
     Optional<Cause> positionsGivenTwice() {
-        if (!facts.contradiction().title().equals("members-disagree")
+        if (!facts.contradiction().title().equals("watches-diverged")
                 || !(facts.contradiction().details().get("revision") instanceof Number position)) {
             return Optional.empty();
         }

@@ -79,7 +79,36 @@ final class LegacyKeys {
     private static final Map<String, String> CAMPAIGN_RUN =
             Map.of("place", "target", "milliseconds", "durationMs", "figures", "metrics", "happened", "verifiedFaults");
     private static final Map<String, String> EXPLANATION = Map.of("why", "reason", "mend", "workaround");
-    private static final Map<String, String> ANOMALIES = Map.of("contradicting transactions", "isolation-anomaly");
+    private static final Map<String, String> ANOMALIES = Map.ofEntries(
+            entry("contradicting transactions", "isolation-anomaly"),
+            entry("change-missing", "missing-event"),
+            entry("changes-out-of-order", "events-out-of-order"),
+            entry("died-early", "expired-early"),
+            entry("done-twice", "write-applied-twice"),
+            entry("half-done", "incomplete-saga"),
+            entry("held-by-two", "lock-held-twice"),
+            entry("lease-ended-early", "lease-expired-early"),
+            entry("lease-left-keys", "key-survived-revocation"),
+            entry("lease-never-ended", "lease-never-expired"),
+            entry("lease-outlived", "revoked-lease-accepted"),
+            entry("members-disagree", "watches-diverged"),
+            entry("not-undone", "missing-compensation"),
+            entry("order-lost", "lost-order"),
+            entry("out-of-order", "steps-out-of-order"),
+            entry("outlived", "expired-late"),
+            entry("position-shared", "revision-used-twice"),
+            entry("refused-yet-done", "failed-write-applied"),
+            entry("step-missing", "missing-step"),
+            entry("term-went-back", "term-decreased"),
+            entry("token-went-back", "token-decreased"),
+            entry("unasked-change", "unexpected-write"),
+            entry("unequal-copies", "replicas-diverged"),
+            entry("unsaved-write", "unsynced-write"),
+            entry("vanished-early", "lease-expired-early"),
+            entry("views-differ", "views-diverged"),
+            entry("watch-disagrees", "wrong-event"),
+            entry("went-back", "non-monotonic-read"),
+            entry("wrong-answer", "wrong-response"));
 
     private LegacyKeys() {}
 
@@ -109,6 +138,7 @@ final class LegacyKeys {
         upgradeDetails(result.path("details"));
         for (JsonNode evidence : result.path("evidence")) {
             renameKeys(evidence, EVIDENCE);
+            renameValue(evidence, "title", ANOMALIES);
             upgradeDetails(evidence.path("details"));
         }
         result.path("parts").forEach(LegacyKeys::upgradeChecker);

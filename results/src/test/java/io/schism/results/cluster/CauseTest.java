@@ -187,10 +187,10 @@ class CauseTest {
     void findsThePositionThatWasGivenAgainAfterAPowerFailure() {
         call(0, 20, 20.5, "changes", "a");
         call(1, 21, 21.5, "changes", "b");
-        assertThat(cause("members-disagree", Map.of("revision", 49L), Map.of())).isEmpty();
+        assertThat(cause("watches-diverged", Map.of("revision", 49L), Map.of())).isEmpty();
 
         faults.add(powerFailure(Map.of("n1", 7L, "n2", 8L, "n3", 9L)));
-        assertThat(cause("members-disagree", Map.of("revision", 49L), Map.of()))
+        assertThat(cause("watches-diverged", Map.of("revision", 49L), Map.of()))
                 .isEqualTo("n1, n2 and n3 lost power at 20.8 s and lost their unsynced writes; revision 49, observed at"
                         + " 20.5 s, held a different change at 21.5 s.");
     }
@@ -225,7 +225,7 @@ class CauseTest {
         operations.add(operation(0, 3.6, Type.INVOKE, "release", null));
         operations.add(operation(0, 3.7, Type.FAIL, "release", null));
 
-        assertThat(cause("held-by-two", Map.of(), Map.of()))
+        assertThat(cause("lock-held-twice", Map.of(), Map.of()))
                 .isEqualTo("Process 0 acquired the lock at 1.1 s, but had lost it when it released it at 3.6 s;"
                         + " process 1 had acquired it at 3.3 s.");
     }
@@ -246,7 +246,7 @@ class CauseTest {
         leadsAndIsReplaced(6.5, 9.1);
         renewedAndGone();
 
-        assertThat(cause("died-early", Map.of(), Map.of()))
+        assertThat(cause("expired-early", Map.of(), Map.of()))
                 .isEqualTo("n3 led term 2 and was partitioned from 5.0 s to 9.0 s, n1 led term 3 from 6.5 s."
                         + " Leases that were renewed at 11.5 s expired 1000 ms later, after n3 had rejoined.");
     }
@@ -257,7 +257,7 @@ class CauseTest {
         leadsAndIsReplaced(9, 12.1);
         renewedAndGone();
 
-        assertThat(cause("died-early", Map.of(), Map.of()))
+        assertThat(cause("expired-early", Map.of(), Map.of()))
                 .startsWith("n3 led term 2 and was paused from 7.0 s to 12.0 s");
     }
 
@@ -281,7 +281,7 @@ class CauseTest {
         leadsAndIsReplaced(9, 9.1);
         renewedAndGone();
 
-        assertThat(cause("died-early", Map.of(), Map.of()))
+        assertThat(cause("expired-early", Map.of(), Map.of()))
                 .startsWith("n3 led term 2 and was blocked on fsync from 7.0 s to 12.0 s");
     }
 
@@ -291,13 +291,13 @@ class CauseTest {
         renewedAndGone();
 
         faults.add(fault("partition", 5, 14, List.of("n3"), List.of(), AROUND_N3, ""));
-        assertThat(cause("died-early", Map.of(), Map.of())).isEmpty();
+        assertThat(cause("expired-early", Map.of(), Map.of())).isEmpty();
 
         faults.set(0, fault("partition", 7, 9, List.of("n3"), List.of(), AROUND_N3, ""));
-        assertThat(cause("died-early", Map.of(), Map.of())).isEmpty();
+        assertThat(cause("expired-early", Map.of(), Map.of())).isEmpty();
 
         faults.set(0, fault("partition", 5, 9, List.of("n2"), List.of(), List.of(new Link("n1", "n2")), ""));
-        assertThat(cause("died-early", Map.of(), Map.of())).isEmpty();
+        assertThat(cause("expired-early", Map.of(), Map.of())).isEmpty();
     }
 
     @Test
@@ -307,7 +307,7 @@ class CauseTest {
         faults.add(fault("partition", 5, 9, List.of("n3"), List.of(), AROUND_N3, ""));
         renewedAndGone();
 
-        assertThat(cause("died-early", Map.of(), Map.of())).isEmpty();
+        assertThat(cause("expired-early", Map.of(), Map.of())).isEmpty();
     }
 
     @Test
@@ -319,7 +319,7 @@ class CauseTest {
         call(0, 11.6, 11.9, "renew", Map.of("lease", 6L));
         call(1, 12, 12.5, "changes", Map.of("at", 8L));
 
-        assertThat(cause("lease-ended-early", Map.of(), Map.of()))
+        assertThat(cause("lease-expired-early", Map.of(), Map.of()))
                 .contains("was paused", "renewed at 11.5 s expired 1000 ms later");
     }
 
@@ -331,11 +331,11 @@ class CauseTest {
         call(0, 6, 6.5, "renew", Map.of("lease", 5L, "seconds", 8L));
         call(0, 11, 11.5, "renew", Map.of("lease", 5L, "seconds", 8L));
         call(1, 12, 12.5, "changes", Map.of("at", 8L));
-        assertThat(cause("lease-ended-early", Map.of(), Map.of())).isEmpty();
+        assertThat(cause("lease-expired-early", Map.of(), Map.of())).isEmpty();
 
         operations.set(
                 3, new Operation(3, nanos(6.5), 0, Type.OK, "renew", 1L, Map.of("lease", 5L, "seconds", 2L), null));
-        assertThat(cause("lease-ended-early", Map.of(), Map.of())).contains("was paused");
+        assertThat(cause("lease-expired-early", Map.of(), Map.of())).contains("was paused");
     }
 
     private void renewedAndGone() {
@@ -375,7 +375,7 @@ class CauseTest {
     private String cause(String title, Map<String, @Nullable Object> details, Map<String, String> versions) {
         boolean lock = title.contains("token");
         List<Operation> shown = lock ? operations.subList(4, 8) : operations.subList(0, 4);
-        if (title.equals("lease-ended-early")) {
+        if (title.equals("lease-expired-early")) {
             shown = List.of(operations.get(0), operations.get(1), operations.get(6), operations.get(7));
         }
         Evidence evidence = new Evidence(title, "", "", shown, details, null);

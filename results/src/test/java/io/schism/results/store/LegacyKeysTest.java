@@ -3,6 +3,8 @@ package io.schism.results.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.replica.Observation;
 import io.schism.results.BugLabel;
@@ -34,6 +36,20 @@ class LegacyKeysTest {
                 .singleElement()
                 .satisfies(part ->
                         assertThat(part.details()).containsEntry("verified", 2L).containsKey("medianInjectionMs"));
+    }
+
+    @Test
+    void translatesAnomalyIds() throws IOException {
+        JsonNode verdict = new ObjectMapper().readTree("""
+                {"checkers":[{"parts":[{"evidence":[{"title":"wrong-answer"},{"title":"stale-read"}]}]}]}""");
+        JsonNode campaignRun = new ObjectMapper().readTree("""
+                {"place":"etcd","anomaly":"copies: unequal-copies"}""");
+
+        LegacyKeys.upgrade(verdict, VerdictFile.class);
+        LegacyKeys.upgrade(campaignRun, NightRun.class);
+
+        assertThat(verdict.findValuesAsText("title")).containsExactly("wrong-response", "stale-read");
+        assertThat(campaignRun.path("anomaly").asText()).isEqualTo("state-hashes: replicas-diverged");
     }
 
     @Test

@@ -94,7 +94,7 @@ final class Views implements Checker {
         difference.addAll(second);
         difference.removeIf(instance -> first.contains(instance) && second.contains(instance));
         findings.add(
-                "views-differ",
+                "views-diverged",
                 "Views diverged at revision " + revision + ": process " + other.process() + " saw " + second
                         + " but process " + one.process() + " saw " + first + "; they differ in " + difference,
                 List.of(history.get(history.pairOf(earlier)), one, history.get(history.pairOf(later)), other),
