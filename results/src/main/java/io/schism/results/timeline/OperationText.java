@@ -2,11 +2,13 @@ package io.schism.results.timeline;
 
 import io.schism.checkers.Amounts;
 import io.schism.checkers.history.Operation;
+import io.schism.checkers.replay.StoreText;
 import io.schism.results.figures.RecordedCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,11 @@ public final class OperationText {
         boolean answered = call.outcome() == Operation.Type.OK;
         Object asked = invocation.value();
         Object answer = completion == null ? null : completion.value();
+        Optional<String> store =
+                asked instanceof Map ? StoreText.of(invocation.f(), asked, answered ? answer : null) : Optional.empty();
+        if (store.isPresent()) {
+            return cutAt(LONGEST, store.get());
+        }
         if (asked instanceof Map && Set.of("get", "txn").contains(invocation.f())) {
             // The response of a store does not repeat the keys or the comparisons of its request.
             return plain(invocation.f(), asked, answered, answer);

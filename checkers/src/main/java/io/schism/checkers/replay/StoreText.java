@@ -1,0 +1,121 @@
+package io.schism.checkers.replay;
+
+import io.schism.checkers.Amounts;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Formats store operations in the notation of the checker's messages: {@code get k → revision 20: k=v (mod_revision=13,
+ * version=2)}. Thread-safe.
+ */
+public final class StoreText {
+    private static final int MAX_ENTRIES = 8;
+
+    private StoreText() {}
+
+    /**
+     * Formats a request and its response.
+     *
+     * @param request the value of the invocation
+     * @param response the value of the {@code ok} completion, or null if there is none
+     * @return the text, or empty if the values are not a well-formed store request and response
+     */
+    public static Optional<String> of(String f, @Nullable Object request, @Nullable Object response) {
+        try {
+            StoreRequest parsed = StoreRequest.of(f, request);
+            // Other workloads use the same function names. Their values have fields that a store would drop.
+            if (!parsed.json().equals(request)) {
+                return Optional.empty();
+            }
+            if (response == null) {
+                return Optional.of(request(parsed));
+            }
+            StoreAnswer answer = StoreAnswer.of(parsed, response);
+            if (!answer.json().equals(response)) {
+                return Optional.empty();
+            }
+            String revision = answer.position() == 0
+                    ? "ok"
+                    : (answer instanceof StoreAnswer.Told ? "up to revision " : "revision ") + answer.position();
+            String body = body(answer);
+            return Optional.of(request(parsed) + " → " + revision + (body.isEmpty() ? "" : ": " + body));
+        } catch (IllegalArgumentException malformed) {
+            return Optional.empty();
+        }
+    }
+
+    private static String request(StoreRequest request) {
+        if (request instanceof StoreRequest.Changes watch) {
+            StoreRequest.Watched watched = watch.watched();
+            return "watch " + (watched == null ? "all keys" : watched.keys()) + " from revision " + watch.from();
+        }
+        List<String> options = new ArrayList<>();
+        if (request instanceof StoreRequest.Put put && put.lease() != 0) {
+            options.add("lease=" + put.lease());
+        } else if (request instanceof StoreRequest.Get get) {
+            if (get.serializable()) {
+                options.add("serializable");
+            }
+            if (get.limit() != 0) {
+                options.add("limit=" + get.limit());
+            }
+            StoreRequest.Order order = get.order();
+            if (order != null) {
+                options.add("sort by " + order.column().fieldName() + (order.descending() ? " descending" : ""));
+            }
+            if (get.part() != StoreRequest.Part.ENTRIES) {
+                options.add(get.part() == StoreRequest.Part.KEYS ? "keys_only" : "count_only");
+            }
+        }
+        return request + (options.isEmpty() ? "" : " (" + String.join(", ", options) + ")");
+    }
+
+    private static String body(StoreAnswer answer) {
+        if (answer instanceof StoreAnswer.Written written) {
+            return written.previous() == null ? "" : "prev_kv " + written.previous();
+        }
+        if (answer instanceof StoreAnswer.Found found) {
+            String count = "count=" + found.count() + (found.more() ? ", more=true" : "");
+            if (found.entries().isEmpty()) {
+                return count;
+            }
+            boolean complete = found.count() == found.entries().size() && !found.more();
+            return list(found.entries(), Entry::toString) + (complete ? "" : ", " + count);
+        }
+        if (answer instanceof StoreAnswer.Deleted deleted) {
+            return "deleted " + Amounts.count(deleted.count(), "key") + previous(deleted.previous());
+        }
+        if (answer instanceof StoreAnswer.Decided txn) {
+            return txn.answers().stream()
+                    .map(StoreText::body)
+                    .map(step -> step.isEmpty() ? "ok" : step)
+                    .collect(Collectors.joining("; ", "succeeded=" + txn.succeeded() + " {", "}"));
+        }
+        if (answer instanceof StoreAnswer.Leased leased) {
+            return "lease " + leased.lease() + " (TTL=" + leased.seconds() + " s)";
+        }
+        if (answer instanceof StoreAnswer.Acquired acquired) {
+            return acquired.key() + (acquired.created() == 0 ? "" : " (create_revision=" + acquired.created() + ")");
+        }
+        if (answer instanceof StoreAnswer.Told events) {
+            return events.changes().isEmpty()
+                    ? "no event"
+                    : list(events.changes(), event -> event.event() + " (mod_revision=" + event.modified() + ")")
+                            + previous(events.previous());
+        }
+        return "";
+    }
+
+    private static String previous(List<Entry> entries) {
+        return entries.isEmpty() ? "" : ", prev_kv " + list(entries, Entry::toString);
+    }
+
+    private static String list(List<Entry> entries, Function<Entry, String> format) {
+        return entries.stream().limit(MAX_ENTRIES).map(format).collect(Collectors.joining(", "))
+                + (entries.size() > MAX_ENTRIES ? " and " + (entries.size() - MAX_ENTRIES) + " more" : "");
+    }
+}
