@@ -2,7 +2,9 @@ package io.schism.checkers.replay;
 
 import io.schism.checkers.Amounts;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,13 +37,25 @@ public final class StoreText {
                 return Optional.of(request(parsed));
             }
             StoreAnswer answer = StoreAnswer.of(parsed, response);
-            if (!answer.json().equals(response)) {
+            // Evidence shows an excerpt of a long watch response and counts the other events.
+            long omitted = Fields.of(response).number("omitted", 0);
+            Map<String, Object> fields = new HashMap<>(answer.json());
+            if (omitted > 0) {
+                fields.put("omitted", omitted);
+            }
+            if (!fields.equals(response)) {
                 return Optional.empty();
             }
             String revision = answer.position() == 0
                     ? "ok"
                     : (answer instanceof StoreAnswer.Told ? "up to revision " : "revision ") + answer.position();
             String body = body(answer);
+            if (omitted > 0) {
+                boolean none = answer instanceof StoreAnswer.Told told
+                        && told.changes().isEmpty();
+                body = (none ? "" : body + ", ") + Amounts.count(omitted, none ? "event" : "other event")
+                        + " not shown";
+            }
             return Optional.of(request(parsed) + " → " + revision + (body.isEmpty() ? "" : ": " + body));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();

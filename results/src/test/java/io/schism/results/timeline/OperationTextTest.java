@@ -32,6 +32,10 @@ class OperationTextTest {
         assertThat(text("changes", Map.of("from", 5L), Map.of("at", 14L, "changes", List.of(entry, List.of("k", 14L)))))
                 .isEqualTo("watch all keys from revision 5 → up to revision 14:"
                         + " PUT k=v (mod_revision=13), DELETE k (mod_revision=14)");
+        assertThat(text("changes", Map.of("from", 5L), Map.of("at", 14L, "changes", List.of(entry), "omitted", 2L)))
+                .endsWith("PUT k=v (mod_revision=13), 2 other events not shown");
+        assertThat(text("changes", Map.of("from", 5L), Map.of("at", 14L, "omitted", 2L)))
+                .endsWith("up to revision 14: 2 events not shown");
         assertThat(text("grant", Map.of("seconds", 2L), Map.of("at", 4L, "lease", 7L, "seconds", 2L)))
                 .isEqualTo("grant (TTL=2 s) → revision 4: lease 7 (TTL=2 s)");
     }
