@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Curator: the sequence number of a lock's znode begins again at 0 once the lock has been free for a while, so it is no fencing token.
+# Curator: the sequence number of a lock znode restarts at 0 after the lock has been idle, so it is not a fencing token.
 #
-# Curator 5.9.0, ZooKeeper 3.9.6, default settings. The parent of these znodes is a container; the server removes empty ones every minute, and the
-# counter with them. The zxid at which a znode was created does grow. Seen: "numbers 0 1 2, then 0; the zxid grew: true".
-# Needs a JDK 17 and Maven. Takes a little more than a minute.
+# Curator 5.9.0, ZooKeeper 3.9.6, default settings. The parent of the lock znodes is a container node. The server
+# deletes empty containers every minute, which resets the counter. The czxid of the lock znode does increase.
+# Observed: "numbers 0 1 2, then 0; the zxid grew: true".
+# Requires JDK 17 and Maven. Takes just over a minute.
 set -euo pipefail
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT

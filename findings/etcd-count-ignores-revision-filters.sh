@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# etcd: the count of a range includes the keys that its revision filters leave out.
+# etcd: the count of a range response includes keys that the revision filters exclude.
 #
-# etcd 3.7.4. A range with min_mod_revision lists the keys that changed since then, but its count is the number of all keys in the range. With count_only
-# there is no other figure, so "how many keys have changed?" cannot be asked.
-# Needs Go 1.26 with its module proxy, and curl.
+# etcd 3.7.4. A range request with min_mod_revision returns only the keys modified since that revision, but count is the
+# number of all keys in the range. count_only therefore cannot be used to count modified keys.
+# Requires curl, Go 1.26 and access to its module proxy.
 set -euo pipefail
 version=3.7.4
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
-go mod init example.com/finding 2>/dev/null # "go install" refuses modules that replace others, as those of etcd do
+go mod init example.com/finding 2>/dev/null # "go install" rejects etcd's replace directives
 export CGO_ENABLED=0 GOFLAGS=-mod=mod
 go get "go.etcd.io/etcd/server/v3@v$version" 2>/dev/null
 go build -o . go.etcd.io/etcd/server/v3
@@ -22,7 +22,7 @@ for _ in $(seq 150); do
   if curl -sf "$client/health" >health; then break; fi
   sleep 0.2
 done
-ask() { curl -sS "$client/v3/kv/$1" -d "$2"; } # keys and values are in Base64
+ask() { curl -sS "$client/v3/kv/$1" -d "$2"; } # keys and values are Base64-encoded
 
 a=$(printf a | base64) && b=$(printf b | base64) && c=$(printf c | base64)
 ask put '{"key": "'$a'"}' >puts   # revision 2

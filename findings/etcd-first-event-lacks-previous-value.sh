@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# etcd: the first events of a watch that asked for previous values can come without them, although nothing was compacted.
+# etcd: the first events of a watch with prev_kv can lack the previous value, although nothing was compacted.
 #
-# etcd 3.7.5, one member. Eight clients overwrite one key, and sixteen begin and cancel watches of it with prev_kv. Seen:
-#   watch 28793 was told of version 11680 of the key without its previous value
-# The watch is started before its options are noted, so this is a matter of chance; the script tries for five minutes (it took under one on two busy cores).
-# Needs Go 1.26 with its module proxy.
+# etcd 3.7.5, one member. Eight clients overwrite one key while sixteen create and cancel watches on it with prev_kv.
+# Observed: watch 28793 delivered version 11680 of the key without its previous value.
+# This is a race: the watch starts before its options are recorded. The script tries for five minutes; it took under one
+# minute on two busy cores.
+# Requires Go 1.26 and access to its module proxy.
 set -euo pipefail
 version=3.7.5
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
-go mod init example.com/finding 2>/dev/null # "go install" refuses modules that replace others, as those of etcd do
+go mod init example.com/finding 2>/dev/null # "go install" rejects etcd's replace directives
 export CGO_ENABLED=0 GOFLAGS="-mod=mod -trimpath"
 go get "go.etcd.io/etcd/server/v3@v$version" 2>/dev/null
 go build -o . go.etcd.io/etcd/server/v3
@@ -32,7 +33,7 @@ import (
 
 var key = []byte("k")
 
-// watchOnce begins a watch, and reports its first event if that lacks the previous value.
+// watchOnce creates a watch and reports its first event if PrevKv is missing.
 func watchOnce(ctx context.Context, watch pb.WatchClient, count int64, seen chan string) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -49,7 +50,7 @@ func watchOnce(ctx context.Context, watch pb.WatchClient, count int64, seen chan
 		}
 		for _, event := range message.Events {
 			if event.PrevKv == nil {
-				seen <- fmt.Sprintf("watch %d was told of version %d of the key without its previous value", count, event.Kv.Version)
+				seen <- fmt.Sprintf("watch %d delivered version %d of the key without its previous value", count, event.Kv.Version)
 			}
 			return
 		}
@@ -84,7 +85,7 @@ func main() {
 	case sentence := <-seen:
 		fmt.Println(sentence)
 	case <-ctx.Done():
-		fmt.Println("all", watches.Load(), "watches were told the previous value")
+		fmt.Println("all", watches.Load(), "watches delivered the previous value")
 	}
 }
 GO

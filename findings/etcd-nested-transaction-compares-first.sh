@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# etcd: a transaction inside a transaction decides by what was there before the outer one wrote.
+# etcd: the comparisons of a nested transaction do not see the outer transaction's writes.
 #
-# etcd 3.7.4. The outer transaction puts a key, reads it back, and then runs an inner one that compares the key's version. The read finds version 1,
-# the comparison still finds 0. All comparisons are made before the first write, whatever the order of the requests.
-# Needs Go 1.26 with its module proxy, and curl.
+# etcd 3.7.4. The outer transaction puts a key, reads it back, and runs a nested transaction that compares the key's
+# version. The read returns version 1, but the comparison sees version 0. All comparisons are evaluated before the first
+# write, regardless of request order.
+# Requires curl, Go 1.26 and access to its module proxy.
 set -euo pipefail
 version=3.7.4
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
-go mod init example.com/finding 2>/dev/null # "go install" refuses modules that replace others, as those of etcd do
+go mod init example.com/finding 2>/dev/null # "go install" rejects etcd's replace directives
 export CGO_ENABLED=0 GOFLAGS=-mod=mod
 go get "go.etcd.io/etcd/server/v3@v$version" 2>/dev/null
 go build -o . go.etcd.io/etcd/server/v3
@@ -22,16 +23,16 @@ for _ in $(seq 150); do
   if curl -sf "$client/health" >health; then break; fi
   sleep 0.2
 done
-ask() { curl -sS "$client/v3/kv/$1" -d "$2"; } # keys and values are in Base64
+ask() { curl -sS "$client/v3/kv/$1" -d "$2"; } # keys and values are Base64-encoded
 
 key=$(printf k | base64)
-answer=$(ask txn '{"success": [
+response=$(ask txn '{"success": [
   {"request_put": {"key": "'$key'"}},
   {"request_range": {"key": "'$key'"}},
   {"request_txn": {"compare": [{"key": "'$key'", "target": "VERSION", "result": "EQUAL", "version": 0}]}}]}')
-echo "etcd $version: $answer"
-# "succeeded" stands there twice: for the outer transaction and for the inner one.
-{ grep -q '"version":"1"' <<<"$answer" && [ "$(grep -o '"succeeded":true' <<<"$answer" | wc -l)" = 2 ]; } || {
+echo "etcd $version: $response"
+# "succeeded" appears twice: once for the outer transaction and once for the nested one.
+{ grep -q '"version":"1"' <<<"$response" && [ "$(grep -o '"succeeded":true' <<<"$response" | wc -l)" = 2 ]; } || {
   echo "this has changed"
   exit 1
 }

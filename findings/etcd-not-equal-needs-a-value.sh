@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
-# etcd: "its value is not x" is false for a key that does not exist, while "its version is not 5" is true.
+# etcd: for a missing key, the comparison value != x is false, while version != 5 is true.
 #
-# etcd 3.7.4. So a guard such as "unless the owner is already me", written as a comparison of the value, never lets the first client in.
-# Needs Go 1.26 with its module proxy, and curl.
+# etcd 3.7.4. A guard such as "owner != me", written as a value comparison, therefore never admits the first client.
+# Requires curl, Go 1.26 and access to its module proxy.
 set -euo pipefail
 version=3.7.4
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
-go mod init example.com/finding 2>/dev/null # "go install" refuses modules that replace others, as those of etcd do
+go mod init example.com/finding 2>/dev/null # "go install" rejects etcd's replace directives
 export CGO_ENABLED=0 GOFLAGS=-mod=mod
 go get "go.etcd.io/etcd/server/v3@v$version" 2>/dev/null
 go build -o . go.etcd.io/etcd/server/v3
@@ -21,7 +21,7 @@ for _ in $(seq 150); do
   if curl -sf "$client/health" >health; then break; fi
   sleep 0.2
 done
-ask() { curl -sS "$client/v3/kv/$1" -d "$2"; } # keys and values are in Base64
+ask() { curl -sS "$client/v3/kv/$1" -d "$2"; } # keys and values are Base64-encoded
 
 key=$(printf missing | base64)
 value=$(ask txn '{"compare": [{"key": "'$key'", "target": "VALUE", "result": "NOT_EQUAL", "value": "'$key'"}]}')

@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# etcd: settings in a file that 3.6 still obeys are ignored by 3.7, without a word.
+# etcd: 3.7 silently ignores configuration file options that 3.6 honors.
 #
-# etcd 3.6.17 and 3.7.4. Options whose names begin with "experimental-" are gone in 3.7. On the command line they stop the server with a message. In a
-# settings file they do nothing: here an upgraded server no longer compares its data with the other members when it starts.
-# Needs Go 1.26 with its module proxy, and curl.
+# etcd 3.6.17 and 3.7.4. The "experimental-" options were removed in 3.7. On the command line they are rejected with an
+# error, but in a configuration file they are ignored. Here, an upgraded member no longer runs the initial corruption
+# check.
+# Requires curl, Go 1.26 and access to its module proxy.
 set -euo pipefail
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
@@ -19,9 +20,9 @@ initial-cluster: default=$peer
 experimental-initial-corrupt-check: true
 SETTINGS
 
-checks() { # VERSION: whether a server of this version says that it checks its data at the start: 1 or 0
+checks() { # VERSION: prints 1 if this version reports InitialCorruptCheck as enabled, otherwise 0
   mkdir "$1" && cd "$1"
-  go mod init example.com/finding 2>/dev/null # "go install" refuses modules that replace others, as those of etcd do
+  go mod init example.com/finding 2>/dev/null # "go install" rejects etcd's replace directives
   go get "go.etcd.io/etcd/server/v3@v$1" 2>/dev/null
   go build -o . go.etcd.io/etcd/server/v3
   ./server --config-file ../settings.yaml >log 2>&1 &

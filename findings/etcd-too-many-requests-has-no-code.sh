@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# etcd: "too many requests" arrives with the gRPC code Unknown, although etcd's API declares ResourceExhausted for it.
+# etcd: "too many requests" is returned with gRPC code Unknown, although the API declares ResourceExhausted.
 #
-# etcd 3.7.5. A member refuses new writes while it has more than 5,000 committed ones to apply. The error was seen as
+# etcd 3.7.5. A member rejects writes while more than 5,000 committed entries are waiting to be applied. Observed:
 #   rpc error: code = Unknown desc = etcdserver: too many requests
-# So a client that decides by the code neither backs off nor knows that the write was not done. etcd's own Go client goes by the text.
-# Needs Go 1.26 with its module proxy.
+# A client that relies on the code neither backs off nor learns that the write was not applied. etcd's own Go client
+# matches on the message.
+# Requires Go 1.26 and access to its module proxy.
 set -euo pipefail
 version=3.7.5
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
-go mod init example.com/finding 2>/dev/null # "go install" refuses modules that replace others, as those of etcd do
+go mod init example.com/finding 2>/dev/null # "go install" rejects etcd's replace directives
 export CGO_ENABLED=0 GOFLAGS="-mod=mod -trimpath"
 go get "go.etcd.io/etcd/server/v3@v$version" 2>/dev/null
 go build -o . go.etcd.io/etcd/server/v3

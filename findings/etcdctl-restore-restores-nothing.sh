@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# etcdctl: "snapshot restore FILE" restores nothing any more, and ends with success.
+# etcdctl: "snapshot restore FILE" no longer restores anything, but exits successfully.
 #
-# etcdctl 3.7.4, and 3.6 too. The command has moved to etcdutl. etcdctl prints a help text and ends with code 0, so a script that has restored backups for
-# years goes on as if this one had been restored. It fails only if the script passes an option of the old command, such as --data-dir.
-# Needs Go 1.26 with its module proxy, and curl.
+# etcdctl 3.7.4, and also 3.6. The command has moved to etcdutl. etcdctl prints its usage and exits with code 0, so an
+# existing restore script continues as if it had succeeded. It fails only if given a flag of the old command, such as
+# --data-dir.
+# Requires curl, Go 1.26 and access to its module proxy.
 set -euo pipefail
 version=3.7.4
 work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
 cd "$work"
-go mod init example.com/finding 2>/dev/null # "go install" refuses modules that replace others, as those of etcd do
+go mod init example.com/finding 2>/dev/null # "go install" rejects etcd's replace directives
 export CGO_ENABLED=0 GOFLAGS=-mod=mod
 go get "go.etcd.io/etcd/server/v3@v$version" "go.etcd.io/etcd/etcdctl/v3@v$version" "go.etcd.io/etcd/etcdutl/v3@v$version" 2>/dev/null
 go build -o . go.etcd.io/etcd/server/v3 go.etcd.io/etcd/etcdctl/v3 go.etcd.io/etcd/etcdutl/v3

@@ -1,13 +1,19 @@
 #!/usr/bin/env python3
-"""Shows what happens to leases of etcd around a change of leader, and under one that is slow.
+"""Reproduces three lease bugs in etcd.
 
-    leases.py ETCD pause      ends leases that were renewed in time, by pausing the leader for longer than they last
-    leases.py ETCD partition  ends leases that were renewed in time, by cutting the leader off for 4 s
-    leases.py ETCD revoked    renews a lease whose revocation was acknowledged, while the leader defragments
+    leases.py ETCD pause      live leases are revoked after the leader was paused for longer than their TTL
+    leases.py ETCD partition  live leases are revoked after the leader was isolated for 4 s
+    leases.py ETCD revoked    a revoked lease is renewed while the leader is defragmenting
 
-ETCD is the etcd program. Starts three members on 127.0.0.1, ports 24000 to 24022, and removes everything at the end. With --control the one thing that
-the bug needs is left out: the old leader is woken only after the leases were looked at; the leases last 6 s instead of 2 s; the feature gate
-FastLeaseKeepAlive is off. Exit code 0: the bug showed; 1: it did not; 2: no result.
+ETCD is the etcd binary. The script starts three members on 127.0.0.1, ports 24000 to 24022, and cleans up on exit.
+
+--control removes the one condition that the bug depends on:
+
+    pause      resumes the former leader only after checking the leases
+    partition  uses a TTL of 6 s instead of 2 s
+    revoked    disables the FastLeaseKeepAlive feature gate
+
+Exit code: 0 reproduced, 1 not reproduced, 2 no result.
 """
 
 import argparse
@@ -29,7 +35,7 @@ PROXY = {name: port + 2 for name, port in CLIENT.items()}
 
 
 class Links:
-    """Each member reaches the others through an HTTP proxy of its own, so a member can be cut off without root's rights."""
+    """Routes each member's peer traffic through its own HTTP proxy, so that partitions do not need root."""
 
     def __init__(self):
         self.cut = None
@@ -92,29 +98,29 @@ class Links:
 
 def call(member, path, body, timeout=2):
     url = f"http://127.0.0.1:{CLIENT[member]}/v3/{path}"
-    with urllib.request.urlopen(urllib.request.Request(url, json.dumps(body).encode()), timeout=timeout) as answer:
-        return json.load(answer)
+    with urllib.request.urlopen(urllib.request.Request(url, json.dumps(body).encode()), timeout=timeout) as response:
+        return json.load(response)
 
 
 def renew(member, lease, timeout=2):
-    """The seconds it has now; 0 when it is gone."""
+    """Sends a keep-alive and returns the TTL in seconds, or 0 if the lease does not exist."""
     return int(call(member, "lease/keepalive", {"ID": lease}, timeout)["result"].get("TTL", 0))
 
 
-def start(etcd, member, folder, flags):
+def start(etcd, member, directory, flags):
     peer = f"http://{member}.test:{PEER[member]}"
     cluster = ",".join(f"{name}=http://{name}.test:{port}" for name, port in PEER.items())
     client = f"http://127.0.0.1:{CLIENT[member]}"
     proxy = {"HTTP_PROXY": f"http://127.0.0.1:{PROXY[member]}", "NO_PROXY": "127.0.0.1"}
     return subprocess.Popen(
-        [etcd, "--name", member, "--data-dir", f"{folder}/{member}", "--initial-cluster", cluster,
+        [etcd, "--name", member, "--data-dir", f"{directory}/{member}", "--initial-cluster", cluster,
          "--listen-client-urls", client, "--advertise-client-urls", client,
          "--listen-peer-urls", f"http://127.0.0.1:{PEER[member]}", "--initial-advertise-peer-urls", peer, *flags],
         env={**os.environ, **proxy}, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
 
 def leader(members):
-    """The member that leads, as soon as one of these does."""
+    """Waits until one of the given members is the leader, and returns it."""
     deadline = time.monotonic() + 30
     while time.monotonic() < deadline:
         for member in members:
@@ -125,11 +131,11 @@ def leader(members):
             except OSError:
                 pass
         time.sleep(0.1)
-    raise RuntimeError("there was no leader for 30 s")
+    raise RuntimeError("no leader was elected within 30 s")
 
 
 def paused(processes, links, control):
-    """Pauses the leader once; whether leases ended although they were renewed less than two seconds ago."""
+    """Pauses the leader once. Returns whether a lease was revoked within 2 s of a keep-alive."""
     leases, ttl, pause = 200, 3, 5
     old = leader(CLIENT)
     ids = [call(old, "lease/grant", {"TTL": ttl})["ID"] for _ in range(leases)]
@@ -148,28 +154,28 @@ def paused(processes, links, control):
         time.sleep(0.7)
         early = 0
         for lease in ids:
-            # A lease that is gone has -1. One with less than a second left has 0, which the answer leaves out.
+            # TTL is -1 for a revoked lease. With less than 1 s left it is 0, which the JSON response omits.
             gone = int(call(new, "lease/timetolive", {"ID": lease}).get("TTL", 0)) < 0
             early += gone and time.monotonic() - renewed.get(lease, 0) < ttl - 1
     finally:
         os.kill(processes[old].pid, signal.SIGCONT)
-    print(f"{old} paused for {pause} s, {new} led: {early} of {leases} leases ended early", flush=True)
+    print(f"{old} paused for {pause} s, new leader {new}: {early} of {leases} leases revoked early", flush=True)
     return early > 0
 
 
 def partitioned(processes, links, control):
-    """Cuts the leader off once; whether leases ended although their last renewal was still good."""
+    """Isolates the leader once. Returns whether a lease was revoked within the TTL of its last keep-alive."""
     leases, ttl, rhythm, cut = 60, 6 if control else 2, 1.1, 4
     old = leader(CLIENT)
     others = [member for member in CLIENT if member != old]
     begin = time.monotonic() + 2
-    # Renewals fall due at the same time, and the leader is cut off shortly before.
+    # All keep-alives are due at the same time, and the partition starts shortly before.
     cut_at = begin + 3 * rhythm - 0.2
     end = cut_at + cut + 9
     early, late = [], []
 
     def keep(number):
-        """One client with one lease, which it renews at the members that are not cut off."""
+        """Grants one lease and keeps it alive through the majority."""
         lease = call(others[0], "lease/grant", {"TTL": ttl}, 10)["ID"]
         renewed, due, tries = time.monotonic(), begin, number
         while time.monotonic() < end:
@@ -181,7 +187,7 @@ def partitioned(processes, links, control):
                     return
                 renewed, due = sent, max(due + rhythm, time.monotonic())
             except OSError:
-                time.sleep(0.05)  # no leader just now
+                time.sleep(0.05)  # no leader at the moment
 
     clients = [threading.Thread(target=keep, args=(number,)) for number in range(leases)]
     for client in clients:
@@ -192,12 +198,12 @@ def partitioned(processes, links, control):
     links.heal()
     for client in clients:
         client.join()
-    print(f"{old} cut off for {cut} s: {len(early)} of {leases} leases ended early, {len(late)} were renewed too late", flush=True)
+    print(f"{old} isolated for {cut} s: {len(early)} of {leases} leases revoked early, {len(late)} were renewed too late", flush=True)
     return len(early) > 0
 
 
 def revoked(processes, links, control):
-    """Renews a lease at a leader that defragments, after its revocation was acknowledged and another client took the lock."""
+    """Sends a keep-alive to a defragmenting leader after the lease was revoked and another client took the lock."""
     old = leader(CLIENT)
     follower = next(member for member in CLIENT if member != old)
     value = base64.b64encode(os.urandom(1 << 20)).decode()
@@ -236,17 +242,17 @@ def main():
     case = {"pause": paused, "partition": partitioned, "revoked": revoked}[given.case]
     flags = ["--feature-gates=FastLeaseKeepAlive=false"] if given.control and given.case == "revoked" else []
     links = Links()
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as folder:
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as directory:
         processes = {}
         try:
             for member in CLIENT:
-                processes[member] = start(given.etcd, member, folder, flags)
+                processes[member] = start(given.etcd, member, directory, flags)
             shown = any(case(processes, links, given.control) for _ in range(given.rounds))
         finally:
             for process in processes.values():
                 process.kill()
                 process.wait()
-    print("RESULT the bug showed" if shown else f"RESULT the bug did not show in {given.rounds} rounds")
+    print("RESULT reproduced" if shown else f"RESULT not reproduced in {given.rounds} rounds")
     return 0 if shown else 1
 
 

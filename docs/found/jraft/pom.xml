@@ -5,7 +5,7 @@
   <artifactId>jraft-reproductions</artifactId>
   <version>1</version>
   <name>Reproductions of bugs in SOFAJRaft</name>
-  <!-- Stands alone, so that it can be attached to a bug report: mvn -q compile exec:java -Dbug=replaced -->
+  <!-- Standalone, so it can be attached to a bug report: mvn -q compile exec:java -Dbug=replaced -->
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>

@@ -5,13 +5,13 @@
   <artifactId>ratis-reproductions</artifactId>
   <version>1</version>
   <name>Reproductions of bugs in Apache Ratis</name>
-  <!-- Stands alone, so that it can be attached to a bug report: mvn -q compile exec:java -Dbug=stale-read -->
+  <!-- Standalone, so it can be attached to a bug report: mvn -q compile exec:java -Dbug=stale-read -->
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <ratis.version>3.3.0</ratis.version>
-    <!-- Without a name the program lists the bugs. -->
+    <!-- Without -Dbug, the program lists the bugs. -->
     <bug>none</bug>
     <control>false</control>
   </properties>
@@ -38,7 +38,7 @@
       <version>${ratis.version}</version>
     </dependency>
 
-    <!-- MiniRaftClusterWithGrpc, Ratis' own test cluster, and what it stands on. -->
+    <!-- MiniRaftClusterWithGrpc, Ratis' own test cluster, and its dependencies. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-common</artifactId>

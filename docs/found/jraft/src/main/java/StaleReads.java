@@ -34,15 +34,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /**
- * Two ways in which SOFAJRaft answers a linearizable read with an old value. One register, a few servers in this JVM; a link is cut by ignoring the requests
- * that come over it. Options: -Dbug=replaced|restarted, -Dcontrol leaves out the one thing that the bug needs, -Drounds=N.
+ * Reproduces two stale reads in SOFAJRaft, using one register and servers in this JVM. Partitions are simulated by
+ * ignoring requests.
+ *
+ * <p>Options: -Dbug=replaced|restarted, -Drounds=N, and -Dcontrol, which removes the one condition that the bug depends
+ * on.
  */
 public final class StaleReads {
     static final Path DATA = temporary();
     static final boolean CONTROL = System.getProperty("control") != null;
     static final boolean LEASES = "restarted".equals(System.getProperty("bug"));
     static final int ELECTION_MS = 5000;
-    /** "sender>receiver", by address. */
+    /** The partitioned links, as "sender>receiver" addresses. */
     static final Set<String> CUT = ConcurrentHashMap.newKeySet();
 
     public static void main(String[] none) throws Exception {
@@ -67,14 +70,14 @@ public final class StaleReads {
             stale += old.filter(millis -> millis > 0).isPresent() ? 1 : 0;
             System.out.println("round " + round + ": "
                     + old.map(ms -> ms > 0 ? "STALE until " + ms + " ms after the new value was acknowledged" : "never stale")
-                            .orElse("nobody else was elected in time"));
+                            .orElse("no new leader was elected in time"));
         }
-        System.out.println("RESULT: " + (stale > 0 ? "an old value was read" : "no old value was read") + " in " + tried + " rounds");
+        System.out.println("RESULT: " + (stale > 0 ? "stale read" : "no stale read") + " in " + tried + " rounds");
         all.forEach(Server::stop);
         System.exit(stale > 0 ? 0 : tried > 0 ? 1 : 2);
     }
 
-    /** The leader is cut off from the others, and asked at the same time to replace one of them by a new member, which it reaches. */
+    /** Partitions the leader from its followers while it replaces one of them with a new peer that it can reach. */
     static Optional<Long> replaceAndCut(Server leader, List<Server> others, Server fresh, int round) throws Exception {
         leader.write("old" + round).get(5, TimeUnit.SECONDS);
         others.forEach(other -> cut(leader, other));
@@ -84,7 +87,10 @@ public final class StaleReads {
         return staleFor(leader, others, round, 4 * ELECTION_MS);
     }
 
-    /** One follower is cut off for a while, so that it would like an election; then the other one restarts quickly and is cut off from the leader, too. */
+    /**
+     * Partitions one follower until it starts pre-voting, then restarts the other and partitions it from the leader
+     * too.
+     */
     static Optional<Long> restartAndCut(Server leader, List<Server> others, int round) throws Exception {
         leader.write("old" + round).get(5, TimeUnit.SECONDS);
         Thread.sleep(300);
@@ -98,7 +104,10 @@ public final class StaleReads {
         return staleFor(leader, others, round, 2 * ELECTION_MS);
     }
 
-    /** How long after another leader has acknowledged a new value the old leader still answers with the old one; empty when there was no other leader. */
+    /**
+     * Returns how long the old leader serves stale reads after a new leader has acknowledged a write, or empty if no
+     * new leader was elected.
+     */
     static Optional<Long> staleFor(Server old, List<Server> others, int round, int millis) throws Exception {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
         CompletableFuture<Void> written = null;
@@ -121,14 +130,14 @@ public final class StaleReads {
                     last = TimeUnit.NANOSECONDS.toMillis(asked - acknowledged) + 1;
                 }
             } catch (Exception refused) {
-                // It knows that it does not lead any more.
+                // The old leader has stepped down.
             }
             Thread.sleep(2);
         }
         return Optional.of(last);
     }
 
-    /** Waits for a leader with the usual members, and moves the leadership, so that all election timers begin anew. */
+    /** Waits for a leader with the initial configuration, then transfers leadership to reset all election timers. */
     static Server settled(List<Server> members, Configuration usual) throws Exception {
         boolean moved = LEASES;
         while (true) {
@@ -149,7 +158,7 @@ public final class StaleReads {
                     return leader.get();
                 }
             } catch (IllegalStateException | TimeoutException | java.util.concurrent.ExecutionException notNow) {
-                // Another one leads by now.
+                // The leader has changed in the meantime.
             }
         }
     }
@@ -170,7 +179,7 @@ public final class StaleReads {
                 try (Stream<Path> files = Files.walk(folder)) {
                     files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
                 } catch (java.io.IOException e) {
-                    System.err.println(folder + " is left: " + e);
+                    System.err.println("cannot delete " + folder + ": " + e);
                 }
             }));
             return folder;
@@ -179,7 +188,7 @@ public final class StaleReads {
         }
     }
 
-    /** One member, with a register as its state. */
+    /** One peer, whose state machine is a register. */
     static final class Server extends StateMachineAdapter {
         final PeerId id;
         RaftGroupService service;
@@ -224,7 +233,7 @@ public final class StaleReads {
             return done;
         }
 
-        /** A linearizable read as the documentation has it: the read index first, then the state. */
+        /** Performs a linearizable read as documented: {@code readIndex} first, then the state machine. */
         CompletableFuture<String> read() {
             CompletableFuture<String> done = new CompletableFuture<>();
             node.readIndex(new byte[0], new ReadIndexClosure() {
@@ -256,7 +265,7 @@ public final class StaleReads {
         }
     }
 
-    /** A server that does not hear requests over links that are cut. */
+    /** An RPC server that ignores requests from partitioned peers. */
     record Gate(RpcServer server, PeerId id) implements RpcServer {
         @Override
         public void registerProcessor(RpcProcessor<?> processor) {

@@ -49,11 +49,11 @@ final class FoundBugsTest {
         for (int attempt = 1; attempt < ATTEMPTS && guilty.exitCode() == 1; attempt++) {
             guilty = Run.of("exec:java", "-Dbug=" + bug);
         }
-        assertThat(guilty.output()).contains("RESULT the bug showed");
+        assertThat(guilty.output()).contains("RESULT reproduced");
         assertThat(guilty.exitCode()).isZero();
 
         Run control = Run.of("exec:java", "-Dbug=" + bug, "-Dcontrol");
-        assertThat(control.output()).contains("RESULT the bug did not show");
+        assertThat(control.output()).contains("RESULT not reproduced");
         assertThat(control.exitCode()).isOne();
     }
 

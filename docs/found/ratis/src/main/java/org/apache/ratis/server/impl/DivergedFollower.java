@@ -4,8 +4,8 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
 /**
- * A follower is still writing an entry of the old leader when a new leader sends another entry for the same index. The follower takes it for a
- * repetition, and commits the old one. The control switches composed appends off.
+ * Shows that a follower can mistake a new leader's entry for a retry of the old leader's entry at the same index, and
+ * commit the old one. The control disables composed appends.
  */
 final class DivergedFollower implements Reproduction {
     @Override
@@ -14,31 +14,31 @@ final class DivergedFollower implements Reproduction {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, !control);
         TestCluster cluster = TestCluster.start(5, properties, 500, 1500);
         Server old = cluster.awaitLeader();
-        steps.say("%s leads; write a: %s", old, old.write("a").answerWithin(5000));
+        steps.say("%s is the leader; write a: %s", old, old.write("a").answerWithin(5000));
         Thread.sleep(1000);
 
         Server follower = cluster.others(old).get(0);
         follower.stateMachine().hangDisk();
         cluster.cutOff(old, follower);
-        steps.say("an fsync of %s hangs; %s and %s are cut off from the other three", follower, old, follower);
+        steps.say("fsync is blocked on %s; %s and %s are partitioned from the other three", follower, old, follower);
         long index = old.lastIndex() + 1;
         old.write("OLD");
         Steps.await("OLD at " + follower, () -> follower.lastIndex() >= index);
-        steps.say("%s is writing OLD (index %d, term %d), which is committed nowhere", follower, index, old.term());
+        steps.say("%s is writing OLD (index %d, term %d), which is not committed", follower, index, old.term());
 
         Server next = cluster.awaitLeaderAmong(cluster.others(old, follower));
         steps.say(
-                "%s leads in term %d; write b: %s",
+                "%s is the leader in term %d; write b: %s",
                 next, next.term(), next.write("b").answerWithin(5000));
         cluster.cutOff(old);
-        steps.say("%s is back with the majority, %s stays away", follower, old);
+        steps.say("%s rejoins the majority, %s stays isolated", follower, old);
         Thread.sleep(3000);
         follower.stateMachine().freeDisk();
-        steps.say("the fsync of %s returns", follower);
+        steps.say("fsync completes on %s", follower);
         Thread.sleep(2000);
         steps.say("write c: %s", next.write("c").answerWithin(5000));
         cluster.heal();
-        steps.say("%s is back too", old);
+        steps.say("%s rejoins", old);
 
         Thread.sleep(10_000);
         for (Server server : cluster.servers()) {

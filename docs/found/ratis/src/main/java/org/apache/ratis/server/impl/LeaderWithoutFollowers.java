@@ -2,7 +2,7 @@ package org.apache.ratis.server.impl;
 
 import org.apache.ratis.conf.RaftProperties;
 
-/** A leader without followers does not step down while clients write to it. In the control nobody writes. */
+/** Shows that an isolated leader does not step down while clients write to it. The control sends no writes. */
 final class LeaderWithoutFollowers implements Reproduction {
     private static final long LONGEST_TIMEOUT_MILLIS = 1500;
 
@@ -10,13 +10,13 @@ final class LeaderWithoutFollowers implements Reproduction {
     public Result run(Steps steps, boolean control) throws Exception {
         TestCluster cluster = TestCluster.start(3, new RaftProperties(), 500, LONGEST_TIMEOUT_MILLIS);
         Server old = cluster.awaitLeader();
-        steps.say("%s leads; write a: %s", old, old.write("a").answerWithin(5000));
+        steps.say("%s is the leader; write a: %s", old, old.write("a").answerWithin(5000));
         Thread.sleep(2 * LONGEST_TIMEOUT_MILLIS);
 
         cluster.cutOff(old);
         long cut = System.nanoTime();
         steps.say(
-                "%s is cut off from both followers; the longest election timeout is %d ms",
+                "%s is isolated from both followers; the maximum election timeout is %d ms",
                 old, LONGEST_TIMEOUT_MILLIS);
         while (old.leads() && millisSince(cut) < 10 * LONGEST_TIMEOUT_MILLIS) {
             if (!control) {
@@ -25,11 +25,11 @@ final class LeaderWithoutFollowers implements Reproduction {
             Thread.sleep(200);
         }
         boolean stillLeads = old.leads();
-        steps.say("%s %s", old, stillLeads ? "still takes itself for the leader" : "has stepped down");
+        steps.say("%s %s", old, stillLeads ? "is still in the LEADER role" : "has stepped down");
         String reason = String.format(
-                "%s led for %s%.1f s after it had lost its followers",
+                "%s remained leader for %s%.1f s after losing its majority",
                 old, stillLeads ? "more than " : "", millisSince(cut) / 1000.0);
-        steps.say("%s leads the others", cluster.awaitLeaderAmong(cluster.others(old)));
+        steps.say("%s is the leader of the majority", cluster.awaitLeaderAmong(cluster.others(old)));
         return new Result(stillLeads, reason);
     }
 

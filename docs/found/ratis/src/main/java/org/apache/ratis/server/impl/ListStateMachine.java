@@ -9,7 +9,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
-/** A list. A write appends a value, a read returns all values. */
+/** A replicated list. A write appends a value, and a read returns all values. */
 final class ListStateMachine extends BaseStateMachine {
     private final List<String> values = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
@@ -18,7 +18,7 @@ final class ListStateMachine extends BaseStateMachine {
         return List.copyOf(values);
     }
 
-    /** From now on, each fsync of the server's log hangs. */
+    /** Blocks every subsequent fsync of the server's log. */
     void hangDisk() {
         disk = new CompletableFuture<>();
     }
@@ -27,7 +27,7 @@ final class ListStateMachine extends BaseStateMachine {
         disk.complete(null);
     }
 
-    /** The log's writer waits for this before it syncs the log. */
+    /** Returns the future that the log worker awaits before it syncs the log. */
     @Override
     public CompletableFuture<Void> flush(long index) {
         return disk;

@@ -10,8 +10,8 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 
 /**
- * A connection breaks while a follower's fsync hangs. The follower takes the entries that the leader sends again for those that it is writing,
- * and acknowledges one that it does not have. The control switches composed appends off.
+ * Breaks a connection while a follower's fsync is blocked. The follower mistakes the resent entries for those that it
+ * is writing, and acknowledges an entry that it does not have. The control disables composed appends.
  */
 final class LostWrite implements Reproduction {
     @Override
@@ -20,14 +20,14 @@ final class LostWrite implements Reproduction {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, !control);
         TestCluster cluster = TestCluster.start(3, properties, 1500, 3000);
         Server leader = cluster.awaitLeader();
-        steps.say("%s leads; write a: %s", leader, leader.write("a").answerWithin(5000));
+        steps.say("%s is the leader; write a: %s", leader, leader.write("a").answerWithin(5000));
         Thread.sleep(1000);
 
         Server follower = cluster.others(leader).get(0);
         Server away = cluster.others(leader).get(1);
         cluster.cutOff(away);
         follower.stateMachine().hangDisk();
-        steps.say("%s is away, and an fsync of %s hangs", away, follower);
+        steps.say("%s is isolated, and fsync is blocked on %s", away, follower);
 
         Map<String, Request> writes = new TreeMap<>();
         long firstIndex = leader.lastIndex() + 1;
@@ -35,14 +35,14 @@ final class LostWrite implements Reproduction {
         Steps.await("w0 at " + follower, () -> follower.lastIndex() >= firstIndex);
         writes.put("w1", leader.write("w1"));
         Thread.sleep(300);
-        steps.say("%s is writing w0 (index %d); w1 waits behind it", follower, firstIndex);
+        steps.say("%s is writing w0 (index %d); w1 is queued behind it", follower, firstIndex);
 
         follower.relay().loseRequests();
         writes.put("w2", leader.write("w2"));
         Thread.sleep(100);
         follower.relay().breakConnections();
         steps.say(
-                "the connection from %s to %s breaks and takes w2 with it; a new one can be made at once",
+                "the connection from %s to %s breaks and w2 is dropped; reconnecting is allowed",
                 leader, follower);
         Thread.sleep(300);
         writes.put("w3", leader.write("w3"));
@@ -50,22 +50,22 @@ final class LostWrite implements Reproduction {
         Set<String> acknowledgedTooEarly = new ConcurrentSkipListSet<>();
         writes.forEach((value, write) -> write.reply().thenAccept(reply -> {
             if (reply.isSuccess() && follower.lastIndex() < reply.getLogIndex()) {
-                cluster.cutOff(leader); // the leader is lost at this moment, and the third server is back
+                cluster.cutOff(leader); // isolates the leader and reconnects the third server
                 acknowledgedTooEarly.add(value);
             }
         }));
         Thread.sleep(1500);
         follower.stateMachine().freeDisk();
-        steps.say("the fsync of %s returns", follower);
+        steps.say("fsync completes on %s", follower);
         for (Map.Entry<String, Request> write : writes.entrySet()) {
             steps.say("write %s: %s", write.getKey(), write.getValue().answerWithin(1500));
         }
-        steps.say("acknowledged before the log of %s had them: %s", follower, acknowledgedTooEarly);
+        steps.say("acknowledged while missing from the log of %s: %s", follower, acknowledgedTooEarly);
 
         cluster.cutOff(leader);
         Server next = cluster.awaitLeaderAmong(cluster.others(leader));
         steps.say(
-                "%s is lost, %s is back; %s leads; write z: %s",
+                "%s is isolated, %s rejoins; %s is the leader; write z: %s",
                 leader, away, next, next.write("z").answerWithin(5000));
         List<String> lost = new ArrayList<>();
         writes.forEach((value, write) -> {

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 
-/** Forwards the TCP connections that the other servers make to one server. It can lose requests, hold back answers and break connections. */
+/** A TCP proxy for the inbound connections of one server. Can drop requests, delay replies and break connections. */
 final class Relay {
     private final ServerSocket entrance;
     private final int serverPort;
@@ -27,17 +27,17 @@ final class Relay {
         inBackground(this::accept);
     }
 
-    /** Loses what is sent to the server on the connections that are open now. */
+    /** Drops data sent to the server on the currently open connections. */
     void loseRequests() {
         connections.forEach(connection -> connection.losesRequests = true);
     }
 
-    /** Breaks all connections. New ones can be made at once. */
+    /** Closes all connections. Peers can reconnect immediately. */
     void breakConnections() {
         connections.forEach(Connection::close);
     }
 
-    /** Holds back what the server answers on the connections that are open now. */
+    /** Delays the server's replies on the currently open connections. */
     void holdAnswers() {
         connections.forEach(connection -> connection.answersMayPass = new CountDownLatch(1));
     }
@@ -61,7 +61,7 @@ final class Relay {
             try {
                 work.run();
             } catch (IOException | InterruptedException e) {
-                // The connection has ended, and the two servers notice it themselves.
+                // The connection was closed; both servers detect that on their own.
             }
         });
         thread.setDaemon(true);
@@ -120,7 +120,7 @@ final class Relay {
                     server) {
                 answersMayPass.countDown();
             } catch (IOException e) {
-                // It is closed for us in any case.
+                // The socket is no longer used either way.
             }
         }
     }

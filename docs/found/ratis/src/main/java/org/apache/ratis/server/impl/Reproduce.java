@@ -5,10 +5,10 @@ import java.util.TreeMap;
 import java.util.logging.LogManager;
 
 /**
- * Runs one reproduction, or its control. The last line says the result. The exit code is 0 when the bug showed, 1 when it did not, 2 when the
- * reproduction itself failed.
+ * Runs one reproduction or its control and prints the result on the last line. Exits with 0 if the bug was reproduced,
+ * 1 if it was not, and 2 if the reproduction itself failed.
  *
- * <p>All classes are in this package because Ratis' test cluster shows some of its parts to its own package only.
+ * <p>The classes are in this package because parts of MiniRaftCluster are package-private.
  */
 public final class Reproduce {
     private static final Map<String, Reproduction> ALL = new TreeMap<>(Map.of(
@@ -20,25 +20,25 @@ public final class Reproduce {
 
     private Reproduce() {}
 
-    /** Arguments: the name of the bug, and {@code true} for the control. */
+    /** Takes the name of the bug and, for the control, {@code true}. */
     public static void main(String[] arguments) {
         Reproduction reproduction = ALL.get(arguments[0]);
         if (reproduction == null) {
             System.out.println("choose a bug: -Dbug=" + String.join("|", ALL.keySet()));
             System.exit(2);
         }
-        LogManager.getLogManager().reset(); // gRPC logs apart from Ratis, and to the console
+        LogManager.getLogManager().reset(); // gRPC has its own logger, which writes to the console
         int exitCode = 2;
         try {
             Reproduction.Result result = reproduction.run(new Steps(), Boolean.parseBoolean(arguments[1]));
             System.out.println(
-                    "RESULT " + (result.bugShowed() ? "the bug showed: " : "the bug did not show: ") + result.reason());
+                    "RESULT " + (result.bugShowed() ? "reproduced: " : "not reproduced: ") + result.reason());
             exitCode = result.bugShowed() ? 0 : 1;
         } catch (Exception e) {
             e.printStackTrace(System.out);
         }
         System.out.flush();
-        // The servers end with the process. An orderly shutdown would wait for those that are stuck.
+        // Exit without a graceful shutdown, which would wait for stuck servers.
         Runtime.getRuntime().halt(exitCode);
     }
 }

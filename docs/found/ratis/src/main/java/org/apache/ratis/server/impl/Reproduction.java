@@ -1,14 +1,14 @@
 package org.apache.ratis.server.impl;
 
-/** Provokes one bug. */
+/** Reproduces one bug. */
 interface Reproduction {
     /**
-     * Tells its steps while it takes them.
+     * Runs the reproduction and prints each step.
      *
-     * @param control leave out the one thing that the bug needs; then it must not show
+     * @param control whether to remove the one condition that the bug depends on
      */
     Result run(Steps steps, boolean control) throws Exception;
 
-    /** Whether the bug showed, and how one can tell. */
+    /** Whether the bug was reproduced, and the evidence. */
     record Result(boolean bugShowed, String reason) {}
 }

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.protocol.RaftClientReply;
 
-/** A client's request to one server. */
+/** A client request to one server. */
 record Request(CompletableFuture<RaftClientReply> reply) {
-    /** {@code OK} with the value, {@code FAILED} with the reason, or that there was no answer in this time. */
+    /** Returns {@code OK} and the value, {@code FAILED} and the reason, or a timeout message. */
     String answerWithin(long millis) throws InterruptedException {
         try {
             RaftClientReply answer = reply.get(millis, TimeUnit.MILLISECONDS);
@@ -16,7 +16,7 @@ record Request(CompletableFuture<RaftClientReply> reply) {
                     ? "OK " + answer.getMessage().getContent().toStringUtf8()
                     : "FAILED " + answer.getException();
         } catch (TimeoutException e) {
-            return "no answer within " + millis + " ms";
+            return "no reply within " + millis + " ms";
         } catch (ExecutionException e) {
             return "FAILED " + e.getCause();
         }

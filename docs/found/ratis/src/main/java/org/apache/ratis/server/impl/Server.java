@@ -26,7 +26,7 @@ final class Server {
         return server.getId();
     }
 
-    /** The way into this server for all others. */
+    /** Returns the proxy through which the other servers reach this one. */
     Relay relay() {
         return relay;
     }
@@ -35,17 +35,17 @@ final class Server {
         return send(RaftClientRequest.writeRequestType(), value);
     }
 
-    /** Reads the list, as {@code raft.server.read.option} says. */
+    /** Reads the list using the configured {@code raft.server.read.option}. */
     Request read() {
         return send(RaftClientRequest.readRequestType(), "");
     }
 
-    /** Whether it takes itself for the leader. */
+    /** Returns whether this server is in the LEADER role. */
     boolean leads() {
         return division.getInfo().isLeader();
     }
 
-    /** Whether it leads and has committed an entry of its own term. */
+    /** Returns whether this server is the leader and has committed an entry in its term. */
     boolean servesClients() {
         return leads() && division.getInfo().isLeaderReady();
     }
@@ -71,7 +71,7 @@ final class Server {
         return id().toString();
     }
 
-    /** As the RPC services do it when a client's request has arrived. */
+    /** Submits a client request the way the RPC services do. */
     private Request send(RaftClientRequest.Type type, String message) {
         return new Request(server.submitClientRequestAsync(RaftClientRequest.newBuilder()
                 .setClientId(client)

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Prints what happens, with the seconds since the start. */
+/** Prints steps with the elapsed time in seconds. */
 final class Steps {
     private final long start = System.nanoTime();
 
@@ -12,14 +12,14 @@ final class Steps {
         System.out.printf("%7.3f  %s%n", (System.nanoTime() - start) / 1e9, String.format(format, values));
     }
 
-    /** Waits until this is so, for a minute at most. */
+    /** Waits up to one minute for a condition. */
     static void await(String what, BooleanSupplier condition) throws InterruptedException, TimeoutException {
         if (!happens(condition, 60)) {
-            throw new TimeoutException("waited a minute for " + what);
+            throw new TimeoutException("timed out after 1 min waiting for " + what);
         }
     }
 
-    /** Whether this comes to be so within a time. */
+    /** Returns whether the condition becomes true within the timeout. */
     static boolean happens(BooleanSupplier condition, int seconds) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         while (!condition.getAsBoolean()) {

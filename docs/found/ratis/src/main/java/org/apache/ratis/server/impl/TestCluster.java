@@ -24,13 +24,13 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.apache.ratis.util.NetUtils;
 import org.apache.ratis.util.TimeDuration;
 
-/** Ratis' own test cluster, in which servers can be cut off from each other. */
+/** Wraps Ratis' MiniRaftCluster and adds network partitions. */
 final class TestCluster {
     private final List<Server> servers;
-    /** These reach each other, and the others reach each other. */
+    /** One side of the partition; all other servers form the other side. */
     private volatile Set<RaftPeerId> cutOff = Set.of();
 
-    /** Starts servers that call an election when they have heard no leader for a random time between these two. */
+    /** Starts servers whose election timeout is random within the given range. */
     static TestCluster start(
             int servers, RaftProperties properties, long shortestTimeoutMillis, long longestTimeoutMillis)
             throws IOException {
@@ -54,7 +54,7 @@ final class TestCluster {
         return servers;
     }
 
-    /** All servers but these. */
+    /** Returns all servers except the given ones. */
     List<Server> others(Server... without) {
         return servers.stream()
                 .filter(server -> !List.of(without).contains(server))
@@ -65,13 +65,13 @@ final class TestCluster {
         return awaitLeaderAmong(servers);
     }
 
-    /** Waits until one of these can serve clients. */
+    /** Waits until one of the candidates is a leader that is ready to serve clients. */
     Server awaitLeaderAmong(Collection<Server> candidates) throws InterruptedException, TimeoutException {
         Steps.await("a leader among " + candidates, () -> candidates.stream().anyMatch(Server::servesClients));
         return candidates.stream().filter(Server::leads).findFirst().orElseThrow();
     }
 
-    /** Cuts all links between these servers and the others, and heals all other links. */
+    /** Partitions the given servers from the rest, replacing any earlier partition. */
     void cutOff(Server... some) {
         cutOff = Stream.of(some).map(Server::id).collect(Collectors.toUnmodifiableSet());
     }
@@ -80,9 +80,9 @@ final class TestCluster {
         cutOff();
     }
 
-    /** Ratis calls these injections when a request has arrived at a server. */
+    /** Installs the code injections that Ratis runs when a server receives a request. */
     private void injectLinks() {
-        BlockRequestHandlingInjection.getInstance(); // it would replace ours, if it were loaded later
+        BlockRequestHandlingInjection.getInstance(); // load it now, or it would replace our injections later
         for (String point : List.of(
                 RaftServerImpl.REQUEST_VOTE,
                 RaftServerImpl.APPEND_ENTRIES,
@@ -97,11 +97,11 @@ final class TestCluster {
 
     private void refuseIfCut(RaftPeerId from, RaftPeerId to) {
         if (cutOff.contains(from) != cutOff.contains(to)) {
-            throw new IllegalStateException("the link from " + from + " to " + to + " is cut");
+            throw new IllegalStateException("the link from " + from + " to " + to + " is partitioned");
         }
     }
 
-    /** Has a {@link Relay} before each server. */
+    /** Puts a {@link Relay} in front of each server. */
     private static final class RelayedCluster extends MiniRaftClusterWithGrpc {
         private final Map<RaftPeerId, Relay> relays = new ConcurrentHashMap<>();
 
