@@ -37,12 +37,12 @@
     <schism.excludedGroups>soak</schism.excludedGroups>
     <schism.test.jvm>-Xmx2g</schism.test.jvm>
 
-    <!-- What the project stands on. -->
+    <!-- Runtime dependencies. -->
     <ratis.version>3.3.0</ratis.version>
     <jetcd.version>0.8.7</jetcd.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <docker-java.version>3.7.1</docker-java.version>
-    <!-- docker-java's own, used for certificates, too. -->
+    <!-- Matches docker-java's version; also used for certificates. -->
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- Overrides the version that gRPC brings, which has published advisories. -->
     <netty.version>4.1.141.Final</netty.version>
@@ -58,7 +58,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <jspecify.version>1.0.0</jspecify.version>
 
-    <!-- What it is tested and kept with. -->
+    <!-- Test and build tools. -->
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
@@ -163,7 +163,7 @@
         <artifactId>d3</artifactId>
         <version>${d3.version}</version>
         <exclusions>
-          <!-- The bundle d3.min.js holds all of them. -->
+          <!-- d3.min.js already bundles these modules. -->
           <exclusion>
             <groupId>org.webjars.npm</groupId>
             <artifactId>*</artifactId>
@@ -320,7 +320,7 @@
             <argLine>--enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow ${schism.test.jvm}</argLine>
             <excludedGroups>${schism.excludedGroups}</excludedGroups>
             <environmentVariables>
-              <!-- As ./schism sets them: Testcontainers' reaper cannot be pulled everywhere and is never needed. -->
+              <!-- Same as ./schism: Testcontainers' reaper is not needed and cannot always be pulled. -->
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
               <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
             </environmentVariables>
@@ -430,7 +430,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Hunts and long soaks: run by hand. -->
+    <!-- Bug searches and soak tests, run manually. -->
     <profile>
       <id>soak</id>
       <properties>

@@ -48,7 +48,7 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <!-- The classes of gRPC carry its annotations; without it the compiler warns about each. -->
+      <!-- gRPC's classes use these annotations; the compiler warns if they are missing. -->
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
       <scope>provided</scope>
@@ -80,7 +80,7 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- Whole clusters mostly wait: two test classes at a time, each in a virtual machine of its own, take little more of two processors. -->
+      <!-- Cluster tests mostly wait, so two forked JVMs fit on two cores. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The direction of the house, as drawn in DEVELOPMENT.md; Maven keeps it between the modules, this inside them. */
+/** Enforces the dependency rules of DEVELOPMENT.md within modules. Maven enforces them between modules. */
 class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -105,7 +105,7 @@ class ArchitectureTest {
         }
     }
 
-    /** Each room of the harness knows only those behind it in this list. */
+    /** Each harness package may depend only on the packages that follow it in this list. */
     private static ArchRule downwards() {
         List<String> rooms = Stream.of("commands", "lessons", "timeouts", "nights", "custom", "bench", "run", "bugs")
                 .map(room -> "io.schism.harness." + room + "..")

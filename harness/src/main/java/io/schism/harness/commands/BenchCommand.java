@@ -15,7 +15,7 @@ import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism bench}: measures throughput; without a subcommand, that of the systems. */
+/** {@code schism bench}: measures throughput. Runs {@code bench systems} if no subcommand is given. */
 @Command(
         name = "bench",
         description = "Measure the throughput of systems (the default) or of the engine alone.",

@@ -18,25 +18,25 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /**
- * The results of one row of the ledger.
+ * The results of reproducing one known bug.
  *
- * @param bug the row
- * @param guilty its guilty runs, in order
- * @param healthy the run of its healthy twin
+ * @param bug the known bug
+ * @param guilty the runs that try to reproduce the bug, in order
+ * @param healthy the control run
  */
 record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
     BugReport {
         guilty = List.copyOf(guilty);
     }
 
-    /** Whether both sides ended as the row expects. */
+    /** Returns whether both the reproduction attempts and the control run ended as expected. */
     boolean asExpected() {
         boolean enough =
                 bug.expected() == Expected.HUNTED ? guilty.stream().noneMatch(Trial::broken) : convictions() > 0;
         return enough && healthy.acquitted();
     }
 
-    /** Whether definite verdicts contradict the row. Unknown runs alone never do. */
+    /** Returns whether a definite verdict differs from the expected one. Unknown verdicts never count. */
     boolean contradicted() {
         boolean missed = bug.expected() != Expected.HUNTED
                 && convictions() == 0
@@ -44,7 +44,7 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
         return !broken() && (missed || healthy.convicted());
     }
 
-    /** Whether one side could not be run, so that the results say nothing. */
+    /** Returns whether a run could not be executed, which makes the results meaningless. */
     boolean broken() {
         return healthy.broken() || guilty.stream().anyMatch(Trial::broken);
     }
@@ -53,7 +53,7 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
         return guilty.stream().filter(Trial::convicted).count();
     }
 
-    /** How many of the guilty runs were convicted, and the median time that took; the lower of two. */
+    /** Returns the number of reproductions and their (lower) median duration. */
     Measured measured() {
         List<Long> seconds = guilty.stream()
                 .filter(Trial::convicted)
@@ -64,7 +64,7 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
         return new Measured(guilty.size(), (int) convictions(), (int) median);
     }
 
-    /** Seconds into the run at which the first contradiction was complete; the median of the convicted runs, the lower of two. */
+    /** Returns the (lower) median time to the first violation, in seconds from the start of the run. */
     Optional<String> contradictedAfter() {
         List<Long> times = guilty.stream()
                 .flatMap(trial -> trial.contradictedAt().stream().boxed())
@@ -76,13 +76,13 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
     }
 
     /**
-     * One run, made exactly as its command line says.
+     * The result of one {@code schism test} invocation.
      *
-     * @param exit exit code of {@code ./schism test}
-     * @param reason the reason of the verdict, or the error message
-     * @param directory the run's directory; empty when there is none
-     * @param seconds from the start of the cluster to the verdict
-     * @param contradictedAt nanoseconds into the run at which the first contradiction was complete; empty when there is none
+     * @param exit the exit code
+     * @param reason the reason for the verdict, or the error message
+     * @param directory the run directory; empty if there is none
+     * @param seconds the time from cluster start to verdict
+     * @param contradictedAt the time of the first violation, in nanoseconds into the run; empty if there is none
      */
     record Trial(int exit, String reason, String directory, long seconds, OptionalLong contradictedAt) {
         /** Runs {@code ./schism test}. */
@@ -126,12 +126,12 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
             return exit == ExitCode.VALID.number();
         }
 
-        /** Whether the run could not be made at all, so that another attempt is useless. */
+        /** Returns whether the run ended without a verdict, in which case a retry is pointless. */
         boolean broken() {
             return exit != ExitCode.UNKNOWN.number() && !convicted() && !acquitted();
         }
 
-        /** The verdict, or the exit code when there is none. */
+        /** Returns the verdict, or the exit code if there is no verdict. */
         String word() {
             if (convicted()) {
                 return "invalid";

@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code schism bugs}: convicts known bugs in released software; their healthy twins must pass. */
+/** {@code schism bugs}: reproduces known bugs in released software, each with a control run that must pass. */
 @Command(
         name = "bugs",
         description = {
@@ -90,7 +90,7 @@ final class BugsCommand extends Subcommand {
                 if (refusal.isPresent()) {
                     err().println("schism: " + refusal.get());
                     err().flush();
-                    refused |= bug.example().isEmpty() || !names.isEmpty(); // nobody has to build the examples
+                    refused |= bug.example().isEmpty() || !names.isEmpty(); // building the examples is optional
                     continue;
                 }
                 out.print((reports.isEmpty() ? "" : "\n") + details(bug));
@@ -107,14 +107,14 @@ final class BugsCommand extends Subcommand {
             if (interrupts.asked()) {
                 err().println("schism: stopped; the current run is not counted");
                 err().flush();
-                // What is left was not tried, so only an unexpected result can be certain.
+                // The remaining bugs were not run, so only an unexpected result is conclusive.
                 return (exit(reports, refused) == ExitCode.INVALID ? ExitCode.INVALID : ExitCode.UNKNOWN).number();
             }
         }
         return exit(reports, refused).number();
     }
 
-    /** An unexpected result counts more than a bug that could not be tried. */
+    /** Returns the exit code. An unexpected result takes precedence over a bug that could not be run. */
     private static ExitCode exit(List<BugReport> reports, boolean refused) {
         if (reports.stream().anyMatch(BugReport::contradicted)) {
             return ExitCode.INVALID;
@@ -125,7 +125,7 @@ final class BugsCommand extends Subcommand {
         return reports.stream().allMatch(BugReport::asExpected) ? ExitCode.VALID : ExitCode.UNKNOWN;
     }
 
-    /** Why the bug cannot be tried with the systems that are here, and how to fix that, in one line. */
+    /** Returns a one-line reason and hint if the bug cannot be run with the installed systems. */
     private static Optional<String> refusal(KnownBug bug) {
         if (!Systems.names().contains(bug.system())) {
             return Optional.of(bug.name() + " needs " + bug.needs());
@@ -144,7 +144,7 @@ final class BugsCommand extends Subcommand {
         return bug.etcd().contains(found)
                 ? Optional.empty()
                 : Optional.of(bug.name() + " needs etcd " + String.join(" or ", bug.etcd())
-                        + " on the PATH, but it is " + found + "; put the folder of "
+                        + " on the PATH, but it is " + found + "; put the directory of "
                         + bug.etcd().get(0) + " first on the PATH (Debian: .ci/fetch-etcd bookworm unpacks 3.4.23)");
     }
 
@@ -169,16 +169,16 @@ final class BugsCommand extends Subcommand {
         }
     }
 
-    /** The results of one bug; empty when stopped. */
+    /** Runs the reproduction attempts and the control run of one bug. Returns empty if interrupted. */
     private Optional<BugReport> tried(KnownBug bug, PrintWriter out, Interrupts interrupts) {
         int most = repeat != null ? repeat : attempts != null ? attempts : bug.attempts();
         List<BugReport.Trial> guilty = new ArrayList<>();
         for (int seed = 1; seed <= most; seed++) {
-            Optional<BugReport.Trial> made = made("guilty", bug.guilty(), seed, out, interrupts);
+            Optional<BugReport.Trial> made = made("reproduction", bug.guilty(), seed, out, interrupts);
             if (made.isEmpty()) {
                 long convicted =
                         guilty.stream().filter(BugReport.Trial::convicted).count();
-                out.println("  stopped after " + guilty.size() + " guilty runs; " + convicted + " were convicted");
+                out.println("  stopped; reproduced in " + convicted + " of " + guilty.size() + " completed runs");
                 out.flush();
                 return Optional.empty();
             }
@@ -188,27 +188,27 @@ final class BugsCommand extends Subcommand {
                 break;
             }
         }
-        Optional<BugReport.Trial> healthy = made("healthy", bug.healthy(), 1, out, interrupts);
+        Optional<BugReport.Trial> healthy = made("control", bug.healthy(), 1, out, interrupts);
         if (healthy.isEmpty()) {
-            out.println("  stopped before the healthy twin ended");
+            out.println("  stopped before the control run finished");
             out.flush();
             return Optional.empty();
         }
         BugReport report = new BugReport(bug, guilty, healthy.get());
         out.println("  " + (report.asExpected() ? "as expected" : "NOT as expected") + ": "
-                + report.measured().words() + "; the healthy twin is "
+                + report.measured().words() + "; the control run is "
                 + report.healthy().word());
         if (repeat != null) {
             out.println("  " + probability(report.measured()));
         }
         report.contradictedAfter()
-                .ifPresent(seconds -> out.println("  the first contradiction was complete " + seconds
-                        + " s into the run" + (report.measured().convictions() > 1 ? " (median)" : "")));
+                .ifPresent(seconds -> out.println("  the first violation occurred " + seconds + " s into the run"
+                        + (report.measured().convictions() > 1 ? " (median)" : "")));
         out.flush();
         return Optional.of(report);
     }
 
-    /** One run; empty when it was stopped or not started. */
+    /** Executes one run. Returns empty if interrupted. */
     private Optional<BugReport.Trial> made(
             String side, List<String> arguments, int seed, PrintWriter out, Interrupts interrupts) {
         if (interrupts.asked()) {
@@ -228,21 +228,21 @@ final class BugsCommand extends Subcommand {
         return String.join(
                 "\n",
                 bug.name() + ": " + bug.software(),
-                "  promise       " + bug.promise(),
-                "  how           " + bug.explanation(),
+                "  guarantee     " + bug.promise(),
+                "  cause         " + bug.explanation(),
                 "  reported      " + (bug.upstream().isEmpty() ? "no" : String.join(", ", bug.upstream())),
                 "  needs         " + bug.needs(),
                 "  fault         " + bug.fault(),
                 "  expected      " + (bug.expected() == Expected.HUNTED ? "valid or invalid" : "invalid") + " within "
                         + bug.attempts() + (bug.attempts() == 1 ? " run" : " runs"),
                 "  measured      " + bug.measured().words() + "; " + probability(bug.measured()),
-                "  convicted by  " + bug.command(bug.guilty()),
-                "  healthy twin  " + bug.command(bug.healthy()),
+                "  reproduce     " + bug.command(bug.guilty()),
+                "  control run   " + bug.command(bug.healthy()),
                 "");
     }
 
     private static String probability(KnownBug.Measured measured) {
-        return "one run convicts with a probability of " + measured.bounds() + " (95 % confidence)";
+        return "reproduction probability per run: " + measured.bounds() + " (95 % confidence)";
     }
 
     private static String table(List<KnownBug> bugs) {
@@ -266,7 +266,7 @@ final class BugsCommand extends Subcommand {
                 report -> report.healthy().word(),
                 report -> report.asExpected() ? "as expected" : "NOT AS EXPECTED");
         long wrong = reports.stream().filter(report -> !report.asExpected()).count();
-        return Columns.aligned(List.of("NAME", "EXPECTED", "MEASURED", "HEALTHY TWIN", ""), reports, columns)
-                + String.format(Locale.ROOT, "%n%d of %d rows as expected%n", reports.size() - wrong, reports.size());
+        return Columns.aligned(List.of("NAME", "EXPECTED", "MEASURED", "CONTROL RUN", ""), reports, columns)
+                + String.format(Locale.ROOT, "%n%d of %d as expected%n", reports.size() - wrong, reports.size());
     }
 }

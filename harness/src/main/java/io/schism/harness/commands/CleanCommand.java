@@ -100,7 +100,7 @@ final class CleanCommand extends Subcommand {
         }
     }
 
-    /** Whether Docker is installed: if it does not answer, it may still hold something that a run left. */
+    /** Returns whether Docker is installed. An unreachable daemon may still hold leftovers of a run. */
     private static boolean installed() {
         return System.getenv("DOCKER_HOST") != null
                 || SearchPath.find("dockerd").isPresent()
@@ -108,8 +108,8 @@ final class CleanCommand extends Subcommand {
     }
 
     /**
-     * Removes the data of nodes, and the mount points of their disks, from the directories of killed runs. A run with a verdict has removed
-     * its own, or was told to keep it.
+     * Removes node data and disk mount points from the directories of killed runs. A run with a verdict has already
+     * removed its data, or was asked to keep it.
      */
     private List<String> nodeData() {
         List<String> lines = new ArrayList<>();
@@ -122,7 +122,7 @@ final class CleanCommand extends Subcommand {
         return lines;
     }
 
-    /** Whether to clean up after this run. Ignores case, because the names of containers are in lower case. */
+    /** Returns whether this run is selected. Ignores case, because container names are lowercase. */
     private boolean chosen(@Nullable Path name) {
         return run.map(wanted -> wanted.equalsIgnoreCase(String.valueOf(name))).orElse(true);
     }
@@ -145,7 +145,7 @@ final class CleanCommand extends Subcommand {
         return lines;
     }
 
-    /** Whether a process of the run is alive: all of them have the run's directory on their command line. */
+    /** Returns whether a process of the run is alive. Each one has the run directory on its command line. */
     private static boolean inUse(Path run) {
         return ProcessHandle.allProcesses()
                 .anyMatch(process -> process.info()

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism doctor}: what this machine can do. */
+/** {@code schism doctor}: reports which features are available on this machine. */
 @Command(name = "doctor", description = "Show what works on this machine, what does not, and how to fix it.")
 final class DoctorCommand extends Subcommand {
     @Option(
@@ -65,7 +65,7 @@ final class DoctorCommand extends Subcommand {
         } else {
             machine.forEach(finding -> out.print(line(finding)));
             String machines = hosts.isEmpty() ? "" : " --env ssh --hosts " + String.join(",", hosts);
-            out.println(all ? "" : "\nEvery fault, one by one: ./schism doctor" + machines + " --all");
+            out.println(all ? "" : "\nTo check every fault: ./schism doctor" + machines + " --all");
         }
         out.flush();
         if (all) {
@@ -95,7 +95,7 @@ final class DoctorCommand extends Subcommand {
         }
     }
 
-    /** The findings about every fault, by environment and system. */
+    /** Returns the availability of every fault, by environment and system. */
     private Map<String, List<Finding>> faults(Doctor doctor, List<Finding> machine) {
         Map<String, List<Finding>> faults = new LinkedHashMap<>();
         for (String place : hosts.isEmpty() ? List.of("local", "docker") : List.of("ssh")) {
@@ -129,7 +129,10 @@ final class DoctorCommand extends Subcommand {
                 finding.words().lines().findFirst().orElse(""));
     }
 
-    /** One row a fault, one column a place; below it what is said about whole places, and each reason once, by its number in the table. */
+    /**
+     * Formats a table with a row per fault and a column per target. General notes and the numbered reasons for
+     * unavailable faults follow it.
+     */
     private static String table(Map<String, List<Finding>> places) {
         Map<String, Map<String, String>> rows = new LinkedHashMap<>();
         List<String> reasons = new ArrayList<>();

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism images}: builds and lists the images that Schism makes itself. */
+/** {@code schism images}: builds and lists Schism's container images. */
 @Command(
         name = "images",
         description = "Build container images for the nodes from the programs on this machine, and list them.")

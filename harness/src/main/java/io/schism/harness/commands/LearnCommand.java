@@ -147,12 +147,12 @@ final class LearnCommand extends Subcommand {
                 .toString();
     }
 
-    /** The learner wants to leave. */
+    /** Thrown when the learner quits the lesson. */
     private static final class Left extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
-    /** The learner at the terminal. */
+    /** Prints the lesson to the terminal and reads the learner's choices. */
     private final class Console implements Play.Learner {
         private final BufferedReader in =
                 new BufferedReader(new InputStreamReader(System.in, Charset.defaultCharset()));

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
 
-/** Carries out the experiments of lessons, and shows where a run is. Ctrl-C ends a run and the lesson. */
+/** Runs the experiments of a lesson and shows their progress. Ctrl-C stops both the run and the lesson. */
 final class LessonRuns implements Play.Laboratory {
-    /** What starting, stopping and checking add to the time of a run, on two cores. */
+    /** Approximate time for startup, shutdown and checking on two cores, in seconds. */
     private static final int AROUND = 14;
 
     private final Path runs;

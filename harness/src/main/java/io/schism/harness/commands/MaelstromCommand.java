@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code schism maelstrom}: the command line of Maelstrom, word for word. */
+/** {@code schism maelstrom}: a drop-in replacement for Maelstrom's command line. */
 @Command(
         name = "maelstrom",
         mixinStandardHelpOptions = true,
@@ -34,10 +34,10 @@ final class MaelstromCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "no command given; take test or serve");
+        throw new ParameterException(spec.commandLine(), "no command given; use test or serve");
     }
 
-    /** {@code schism maelstrom test}: one run. Names and defaults of the options are Maelstrom's. */
+    /** {@code schism maelstrom test}: runs a test. Option names and defaults match Maelstrom's. */
     @Command(
             name = "test",
             abbreviateSynopsis = true,
@@ -48,7 +48,7 @@ final class MaelstromCommand implements Runnable {
                 "The options are Maelstrom's; ./schism test --system maelstrom supports more faults."
             })
     static final class Test extends Subcommand {
-        /** Nodes when nobody says how many. */
+        /** Default cluster size. */
         private static final int NODES = 5;
 
         @Option(
@@ -159,13 +159,17 @@ final class MaelstromCommand implements Runnable {
         @Option(
                 names = {"-n", "--node"},
                 hidden = true,
-                description = "A node; only their number counts.")
+                description = "Node name; only the number of names is used.")
         private List<String> node = List.of();
 
-        @Option(names = "--nodes", split = ",", hidden = true, description = "Nodes; only their number counts.")
+        @Option(
+                names = "--nodes",
+                split = ",",
+                hidden = true,
+                description = "Node names; only the number of names is used.")
         private List<String> nodes = List.of();
 
-        /** Maelstrom has them because Jepsen does, which tests remote machines. */
+        /** SSH options that Maelstrom inherits from Jepsen. Accepted and ignored. */
         @Option(
                 names = {"--username", "--password", "--ssh-private-key", "--nodes-file"},
                 hidden = true,
@@ -233,7 +237,7 @@ final class MaelstromCommand implements Runnable {
             return settings;
         }
 
-        /** The share as {@code --set availability} takes it. */
+        /** Returns {@code --availability} as the percentage that {@code --set availability} expects. */
         private String percent() {
             if (availability == null) {
                 return "0";

@@ -34,8 +34,8 @@ import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The command {@code schism}. Every subcommand is a class in this package, listed here. It returns the number of an {@link ExitCode}, and
- * throws {@link UsageException} for wrong usage that the parser cannot find.
+ * The entry point of {@code schism}. Each subcommand is registered here, returns the number of an {@link ExitCode}, and
+ * throws {@link UsageException} for usage errors that the parser cannot detect.
  */
 @Command(
         name = "schism",
@@ -60,14 +60,14 @@ public final class Main implements Runnable {
             ImagesCommand.class,
             BenchCommand.class);
 
-    /** When set, an unexpected error shows its stack trace. */
+    /** Environment variable that enables stack traces for unexpected errors. */
     private static final String TRACE = "SCHISM_TRACE";
 
     @Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandSpec spec;
 
-    /** Options before the command, which a process that repeats or continues the work needs, too. */
+    /** Global options, which are passed on to child processes. */
     private List<String> before = List.of();
 
     private Main() {}
@@ -98,17 +98,20 @@ public final class Main implements Runnable {
         } catch (RuntimeException | Error e) {
             crashed(e, new PrintWriter(System.err, true, Charset.defaultCharset()));
         } finally {
-            // Left to itself, the JVM would exit with 1, which means invalid.
+            // An uncaught error would make the JVM exit with 1, which means invalid.
             System.exit(exit);
         }
     }
 
-    /** The command line with all subcommands; tests set its writers. */
+    /** Returns the command line with all subcommands. Tests replace its writers. */
     static CommandLine commandLine() {
         return commandLine(name -> true);
     }
 
-    /** The same, but only wanted commands have their options: finding options takes longer than all else before a command begins. */
+    /**
+     * Returns a command line in which only the selected subcommands have options. Scanning for options dominates
+     * startup time.
+     */
     static CommandLine commandLine(Predicate<String> wanted) {
         CommandLine line = new Spellings(new Main());
         for (Class<?> type : COMMANDS) {
@@ -139,7 +142,7 @@ public final class Main implements Runnable {
         }
     }
 
-    /** The command that starts this program once more, with the same class path and options of the JVM. */
+    /** Returns the command that launches Schism in a new JVM with the same class path and JVM options. */
     List<String> again() {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -153,11 +156,11 @@ public final class Main implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "no command given; take one of "
+                "no command given; use one of "
                         + String.join(", ", spec.commandLine().getSubcommands().keySet()));
     }
 
-    /** A thread of a library that dies, for example during clean-up when Docker is already gone, prints one line. */
+    /** Prints one line when a library thread dies, for example during cleanup after Docker has stopped. */
     private static void unhandled(Thread thread, Throwable e) {
         System.err.println(SafeWriter.escape("schism: " + thread.getName() + " ended with " + e));
         if (System.getenv(TRACE) != null) {
@@ -210,7 +213,7 @@ public final class Main implements Runnable {
     /** Reports an unexpected exception or error in one line. */
     private static void crashed(Throwable e, PrintWriter err) {
         boolean trace = System.getenv(TRACE) != null;
-        complain(err, Heap.exhaustion(e).orElseGet(() -> e + (trace ? "" : "; set " + TRACE + "=1 to see where")));
+        complain(err, Heap.exhaustion(e).orElseGet(() -> e + (trace ? "" : "; set " + TRACE + "=1 for a stack trace")));
         if (trace) {
             e.printStackTrace(err);
             err.flush();
@@ -222,7 +225,7 @@ public final class Main implements Runnable {
         err.flush();
     }
 
-    /** Reads what {@link Durations} does, for every option that takes a time. */
+    /** Parses every duration option with {@link Durations}. */
     static final class DurationConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
@@ -236,7 +239,7 @@ public final class Main implements Runnable {
         }
     }
 
-    /** For {@code --version}. */
+    /** Provides the output of {@code --version}. */
     static final class Versions implements IVersionProvider {
         @Override
         public String[] getVersion() {

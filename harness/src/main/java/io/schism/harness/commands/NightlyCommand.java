@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code schism nightly}: many runs, judged as one. */
+/** {@code schism nightly}: runs a campaign of many tests and reports one overall verdict. */
 @Command(
         name = "nightly",
         subcommands = NightlyMergeCommand.class,
@@ -95,7 +95,9 @@ final class NightlyCommand extends Subcommand {
         }
     }
 
-    /** Says how the night ended, here and in the summary of a build on GitHub; returns the exit code. */
+    /**
+     * Prints the campaign's verdict, appends it to the GitHub job summary if there is one, and returns the exit code.
+     */
     static int announce(NightFolder folder, NightReport report, PrintWriter out) {
         out.println();
         out.println(report.verdict().word().toUpperCase(Locale.ROOT) + "  " + report.reason());
@@ -109,14 +111,14 @@ final class NightlyCommand extends Subcommand {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.APPEND);
             } catch (IOException e) {
-                out.println("the summary of this build cannot be written: " + e);
+                out.println("cannot write the GitHub job summary: " + e);
             }
         }
         out.flush();
         return ExitCode.of(report.verdict()).number();
     }
 
-    /** Reports a wrong matrix as a usage error. */
+    /** Reports an invalid matrix as a usage error. */
     private static <T> T usage(Supplier<T> readsMatrix) {
         try {
             return readsMatrix.get();
@@ -125,11 +127,11 @@ final class NightlyCommand extends Subcommand {
         }
     }
 
-    /** The first or the second number of {@code --shard}. */
+    /** Returns the shard index (0) or the shard count (1) from {@code --shard}. */
     private int part(int which) {
         Matcher matcher = SHARD.matcher(shard);
         if (!matcher.matches() || Integer.parseInt(matcher.group(1)) > Integer.parseInt(matcher.group(2))) {
-            throw new UsageException("--shard (" + shard + ") must say which part of how many; write it as 1/4");
+            throw new UsageException("--shard (" + shard + ") must be I/N with I from 1 to N; write it as 1/4");
         }
         return Integer.parseInt(matcher.group(which + 1));
     }

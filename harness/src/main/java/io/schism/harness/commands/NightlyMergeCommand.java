@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code schism nightly merge}: one night out of the parts of several machines. */
+/** {@code schism nightly merge}: merges the shards from several machines into one campaign. */
 @Command(name = "merge", description = "Merge the shards of a campaign that was run with --shard.")
 final class NightlyMergeCommand extends Subcommand {
     @Parameters(

@@ -30,16 +30,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Makes a run, or several until one is invalid, and prints what came of them.
+ * Executes one or more runs, stopping at the first invalid one, and prints their results.
  *
- * @param json whether to print one JSON object for each run, for programs
- * @param most how many runs there are at most
+ * @param json whether to print one JSON object per run
+ * @param most the maximum number of runs
  */
 record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
     private static final int SEED_BOUND = 1_000_000;
     private static final String SEED = "--seed";
     private static final String REPEAT = "--repeat";
-    /** The options of the series, not of one run. */
+    /** Options that apply to the series rather than to a single run. */
     private static final Set<String> OF_SERIES = Set.of(REPEAT, "--test-count", SEED);
 
     RunSeries {
@@ -49,12 +49,13 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
     }
 
     /**
-     * Makes the runs.
+     * Executes the runs.
      *
-     * @param words what the user typed, from {@code ./schism} on
-     * @param seeded whether a seed is among them; it is that of the first run, and each other run has the next
-     * @param check refuses a configuration with an {@link IllegalArgumentException}
-     * @return the number of the {@link ExitCode} of the worst run; unknown when none was invalid and the user stopped the series early
+     * @param words the command line, starting with {@code ./schism}
+     * @param seeded whether the user gave a seed; the first run uses it, and each further run increments it
+     * @param check validates a configuration and throws {@link IllegalArgumentException} to reject it
+     * @return the number of the worst run's {@link ExitCode}; unknown if the series was interrupted and no run was
+     *     invalid
      */
     int make(RunOptions options, List<String> words, boolean seeded, Consumer<RunConfiguration> check) {
         try {
@@ -102,7 +103,7 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
             TestRun test = new TestRun(configuration, line::say);
             Runnable stop = () -> {
                 stopped.set(true);
-                line.say("stopping early (Ctrl-C again ends at once)");
+                line.say("stopping early (press Ctrl-C again to exit immediately)");
                 test.stop();
             };
             try (Interrupts interrupts = Interrupts.handledBy(stop)) {
@@ -112,7 +113,7 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
         }
     }
 
-    /** The words that make one of the runs again. */
+    /** Returns the command line that repeats a single run of the series. */
     private static List<String> single(List<String> words, long seed) {
         List<String> single = new ArrayList<>();
         int end = words.contains("--") ? words.indexOf("--") : words.size();
@@ -146,18 +147,18 @@ record RunSeries(PrintWriter out, PrintWriter err, boolean json, int most) {
         out.print(suggestion(outcome.record().info()));
     }
 
-    /** Some systems have no faults by default, so that a first try is quick. What such a run shows is little. */
+    /** Returns a hint to add faults if the run had none by default, as some systems do to keep a first run quick. */
     static String suggestion(RunInfo run) {
         boolean asked = run.commandLine().stream()
                 .anyMatch(word -> List.of("--faults", "--plan", "--nemesis").contains(word.split("=", 2)[0]));
         return "none".equals(run.configuration().get("faults"))
                         && !asked
                         && run.nodes().size() > 1
-                ? "next    No fault was tried. Add --faults partition to cut the nodes from each other.\n"
+                ? "next    No faults were injected. Add --faults partition to partition the network.\n"
                 : "";
     }
 
-    /** The outcome as one JSON object on one line. */
+    /** Formats the outcome as a single-line JSON object. */
     private static String object(RunOutcome outcome) {
         Map<String, Object> object = new LinkedHashMap<>();
         object.put("verdict", verdict(outcome).word());

@@ -14,7 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism serve}: a web server for the runs, on this machine only, until Ctrl-C. */
+/** {@code schism serve}: serves run reports on the loopback interface until Ctrl-C. */
 @Command(
         name = "serve",
         description = {

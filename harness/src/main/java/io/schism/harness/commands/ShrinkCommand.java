@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
-/** {@code schism shrink}: the smallest run that still fails. */
+/** {@code schism shrink}: searches for the smallest run that reproduces a failure. */
 @Command(
         name = "shrink",
         description = {
@@ -55,7 +55,7 @@ final class ShrinkCommand extends Subcommand {
     public Integer call() {
         PrintWriter out = out();
         if (bug != null && !bug.matches("[a-z][a-z0-9-]*")) {
-            throw new UsageException("--as-bug (" + bug + ") must be a name of small letters, digits and dashes");
+            throw new UsageException("--as-bug (" + bug + ") must consist of lowercase letters, digits and dashes");
         }
         Shrink shrink = shrink(out);
         try (Interrupts interrupts = Interrupts.handledBy(shrink::stop)) {

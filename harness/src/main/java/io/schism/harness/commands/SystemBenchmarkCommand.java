@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism bench systems}: throughput of systems, and what the harness costs. */
+/** {@code schism bench systems}: measures system throughput and harness overhead. */
 @Command(
         name = "systems",
         sortOptions = false,
@@ -96,9 +96,7 @@ final class SystemBenchmarkCommand extends Subcommand {
     public Integer call() throws IOException {
         refuseWrongUsage();
         PrintWriter out = out();
-        List<TestedSystem> tested = systems.stream()
-                .map(this::system)
-                .toList(); // before the first table, so that a missing program shows at once
+        List<TestedSystem> tested = systems.stream().map(this::system).toList(); // fail early if a binary is missing
         for (TestedSystem system : tested) {
             String name = system.name();
             Path directory = ScratchFiles.folder("bench");

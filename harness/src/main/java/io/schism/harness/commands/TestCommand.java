@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code schism test}: one run. */
+/** {@code schism test}: runs a test against a cluster. */
 @Command(
         name = "test",
         abbreviateSynopsis = true,
@@ -55,23 +55,22 @@ final class TestCommand extends Subcommand {
     private void refuseWhatWouldBeIgnored(RunConfiguration configuration) {
         if (typed("--plan")) {
             for (String option : PLANNED_ALREADY) {
-                refuse(option, "--plan", "the plan says which faults come, when and to whom");
+                refuse(option, "--plan", "the plan defines the faults, their times and their targets");
             }
         }
         String place = "--env " + configuration.environment();
         if (!configuration.environment().equals("local")) {
-            refuse("--keep-data", place, "the data of nodes goes with them; --env local can keep it");
+            refuse("--keep-data", place, "node data is removed with the nodes; only --env local can keep it");
         }
         if (!configuration.environment().equals("docker")) {
-            refuse("--image", place, "its nodes are processes; --env docker makes nodes of an image");
+            refuse("--image", place, "only --env docker runs nodes from an image");
         }
     }
 
-    /** Refuses an option that was typed and that another one, typed or by default, would silence. */
+    /** Rejects an explicit option that another option, explicit or default, would override. */
     private void refuse(String option, String other, String why) {
         if (typed(option)) {
-            throw new UsageException(
-                    option + " has no effect with " + other + " (" + why + "); leave one of the two out");
+            throw new UsageException(option + " has no effect with " + other + " (" + why + "); remove one of them");
         }
     }
 

@@ -1,6 +1,6 @@
 /**
- * The command line: {@link io.schism.harness.commands.Main} starts one command class for each subcommand. The only package that prints, with those below it, and
- * {@code Main} the only class that exits.
+ * The command-line interface. {@link io.schism.harness.commands.Main} dispatches to one class per subcommand. Only this
+ * package and its subpackages print, and only {@code Main} exits the JVM.
  */
 @NullMarked
 package io.schism.harness.commands;

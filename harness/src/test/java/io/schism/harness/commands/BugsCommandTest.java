@@ -135,11 +135,11 @@ class BugsCommandTest {
 
         assertThat(run.exit()).as(run.out() + run.err()).isZero();
         assertThat(run.out())
-                .contains("guilty run, seed 1, ")
+                .contains("reproduction run, seed 1, ")
                 .containsPattern("s: invalid; .*total")
                 .contains("s: valid; ")
                 .contains("as expected: 1 of 1 runs")
-                .contains("1 of 1 rows as expected");
+                .contains("1 of 1 as expected");
     }
 
     @Test

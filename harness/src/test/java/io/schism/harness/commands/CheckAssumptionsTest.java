@@ -212,7 +212,7 @@ class CheckAssumptionsTest {
 
         CommandRun run = CommandRun.of("check", file.toString());
 
-        assertResult(run, 64, "is damaged");
+        assertResult(run, 64, "is corrupt or truncated");
         assertThat(run.err()).hasLineCount(1);
     }
 

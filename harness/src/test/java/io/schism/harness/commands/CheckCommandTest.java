@@ -175,9 +175,9 @@ class CheckCommandTest {
         CommandRun healed = CommandRun.of("check", run.toString());
 
         assertThat(broken.exit()).as(broken.out()).isEqualTo(2);
-        assertThat(broken.out()).contains("whether kill n1 happened and was undone is not known");
+        assertThat(broken.out()).contains("whether kill n1 was injected and healed is unknown");
         assertThat(healed.exit()).as(healed.out()).isEqualTo(2);
-        assertThat(healed.out()).contains("the run came to no end; what was recorded breaks no promise");
+        assertThat(healed.out()).contains("the run did not finish; the recorded history has no violations");
     }
 
     @Test
@@ -207,7 +207,7 @@ class CheckCommandTest {
         CommandRun chosen = CommandRun.of("check", run.toString(), "--model", "unique-ids");
 
         assertThat(cut.exit()).as(cut.out()).isEqualTo(2);
-        assertThat(cut.out()).contains("history.jsonl was cut off: 2 of its 10 lines are there");
+        assertThat(cut.out()).contains("history.jsonl is truncated: 2 of 10 lines remain");
         assertThat(chosen.exit()).isEqualTo(2);
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Verdicts on histories as people have them, from the command line on; each with a twin that is judged otherwise. */
+/** Tests the verdicts of {@code check} on realistic histories, each paired with a variant that has another verdict. */
 class CheckVerdictsTest {
     private static final Path CASES = Path.of("..", "..", "shared", "cases");
 
@@ -120,7 +120,7 @@ class CheckVerdictsTest {
         assertThat(run.out() + run.err()).contains(reason);
     }
 
-    /** Where an option that was not given alone makes a history invalid, the user hears of it. */
+    /** The output must name an option that would make the history valid. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --model register   | 0 read nil -> 7; 0 write 1 -> 1; 0 read nil -> 1         | valid with --initial '7', if that was there before the run

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program as its user starts it, on containers, ended in the middle: nothing stays behind. */
+/** Tests that interrupting a Docker run leaves nothing behind. */
 @Timeout(600)
 class DockerRunTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
-    /** So many acknowledged operations that every kind of operation is among them. */
+    /** Enough acknowledged operations to include every operation type. */
     private static final int ENOUGH = 300;
 
     private static final String LABEL = "io.schism.run";
@@ -90,14 +90,13 @@ class DockerRunTest {
         assertThat(clean.out()).contains("removed container /schism-" + name + "-n1");
         assertThat(left(name)).isEmpty();
         CommandRun judged = CommandRun.of("check", directory().toString());
-        // Nobody asked the nodes for their copies any more, so it may be unknown; what was recorded is judged all the
-        // same.
+        // The final replica states were never collected, so the verdict may be unknown. The history is still checked.
         assertThat(judged.exit())
                 .as(judged.out() + judged.err())
                 .isIn(ExitCode.VALID.number(), ExitCode.UNKNOWN.number());
     }
 
-    /** A run of its own JVM that has come to the line which begins so. */
+    /** Starts a run in a separate JVM and waits for an output line with the given prefix. */
     private Process started(String line) throws IOException {
         Path told = runs.resolve("told.log");
         Process run = OwnJvm.start(
@@ -146,7 +145,7 @@ class DockerRunTest {
         }
     }
 
-    /** What the run is called in the engine. */
+    /** Returns the run's name in Docker. */
     private String name() throws IOException {
         return directory().getFileName().toString().toLowerCase(Locale.ROOT);
     }

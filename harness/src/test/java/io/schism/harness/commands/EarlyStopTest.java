@@ -25,7 +25,7 @@ class EarlyStopTest {
 
     private Process process;
 
-    /** Runs {@link Main} and causes the trouble that the first argument names when a byte arrives on standard input. */
+    /** Runs {@link Main} and triggers the failure named by the first argument when a byte arrives on standard input. */
     static final class Saboteur {
         private static final List<byte[]> BALLAST = new ArrayList<>();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code check} on files that other tools have written, as somebody would type it. */
+/** Tests {@code check} on histories written by other tools. */
 class ForeignHistoriesTest {
     private static final Path CASES = Path.of("..", "..", "shared", "cases");
 
@@ -208,7 +208,7 @@ class ForeignHistoriesTest {
                 .contains("holds 2 reports", "such as " + directory.resolve("a"))
                 .hasLineCount(1);
         assertThat(CommandRun.of("check", part).err())
-                .contains("give the whole: " + directory.resolve("a"))
+                .contains("give the whole report: " + directory.resolve("a"))
                 .hasLineCount(1);
     }
 

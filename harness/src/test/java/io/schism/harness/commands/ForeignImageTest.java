@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Containers of an image that somebody else might have made, which has another etcd than this machine. */
+/** Tests third-party images whose etcd version differs from the host's. */
 @Timeout(180)
 class ForeignImageTest {
     private static final String REPOSITORY =
@@ -119,7 +119,7 @@ class ForeignImageTest {
                 .contains("elsewhere/not-there:0", "TESTCONTAINERS_RYUK_DISABLED=true");
     }
 
-    /** Containers of this program that were asked something and are still there. */
+    /** Returns the remaining containers that were started to probe an image. */
     private List<String> questions() {
         return client.listContainersCmd().withShowAll(true).exec().stream()
                 .map(container -> container.getNames()[0])

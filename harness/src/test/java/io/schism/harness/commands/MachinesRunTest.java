@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whole commands with {@code --env ssh}, on machines made of network namespaces. */
+/** End-to-end tests of {@code --env ssh}, with network namespaces as hosts. */
 @Timeout(300)
 class MachinesRunTest {
     @TempDir

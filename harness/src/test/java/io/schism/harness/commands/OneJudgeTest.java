@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A workload judges a history in the same way whether it comes as a run directory or as a bare file. */
+/** Tests that a history gets the same verdict from a run directory as from a plain file. */
 @Timeout(120)
 class OneJudgeTest {
     @TempDir
@@ -91,7 +91,7 @@ class OneJudgeTest {
         return file;
     }
 
-    /** The directory of the history becomes that of a run. */
+    /** Turns the history's directory into a run directory. */
     private JsonNode judgedBothWays(String workload, Path history) throws IOException {
         Files.writeString(
                 directory.resolve("run.json"),

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The program on a container engine of the test's own, which is spoken to by TCP, or is stopped, crashes or is lost in the middle of a run.
- * The script beside the tests does it, because an engine wants a network namespace of its own not to get in the way of the machine's.
+ * Tests runs against a private Docker daemon that is reached over TCP, or that stops, crashes or disappears during the
+ * run. A helper script starts the daemon in its own network namespace so that it cannot disturb the host's.
  */
 @Tag("soak")
 @Timeout(400)
@@ -49,7 +49,7 @@ final class OwnEngineTest {
         assertThat(running.exitValue()).as(Files.readString(told)).isZero();
     }
 
-    /** What ./schism is, without its build, which would write into the folder that is being tested. */
+    /** Returns a substitute for ./schism that skips the build, which would overwrite the classes under test. */
     private Path program() throws IOException {
         Path program = folder.resolve("schism");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -13,15 +13,15 @@ final class OwnJvm {
     private OwnJvm() {}
 
     /**
-     * Starts it.
+     * Starts Schism.
      *
-     * @param told file for its output
+     * @param told the file that receives its output
      */
     static Process start(Path told, String... arguments) throws IOException {
         return start(told, Map.of(), arguments);
     }
 
-    /** The same with other environment variables. */
+    /** Starts Schism with additional environment variables. */
     static Process start(Path told, Map<String, String> environment, String... arguments) throws IOException {
         return program(environment, arguments)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -29,7 +29,7 @@ final class OwnJvm {
                 .start();
     }
 
-    /** Runs it to its end, and returns all that it printed. */
+    /** Runs Schism to completion and returns its output. */
     static String output(Map<String, String> environment, String... arguments) throws IOException {
         Process process =
                 program(environment, arguments).redirectErrorStream(true).start();
@@ -45,7 +45,7 @@ final class OwnJvm {
         }
     }
 
-    /** Runs the program to its end. */
+    /** Runs Schism to completion. */
     static Result run(Map<String, String> environment, String... arguments) throws IOException, InterruptedException {
         return Result.of(program(environment, arguments));
     }

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/how-to/test-your-own-system.md, as its reader runs it: three processes and a client, given as a folder of classes. */
+/**
+ * Runs the example of docs/how-to/test-your-own-system.md as a reader would: three processes and a client, loaded from
+ * a class directory.
+ */
 @Timeout(300)
 class OwnSystemTest {
     private static final Path EXAMPLE =
@@ -54,7 +57,9 @@ class OwnSystemTest {
                 .startsWith("{\n  \"verdict\" : \"invalid\"");
     }
 
-    /** Valid means, too, that the partition was proven: connections between nodes were told apart by the process that opened them. */
+    /**
+     * A valid verdict also shows that the partition was verified, with connections attributed to their source process.
+     */
     @Test
     void theMendedStorePassesWhileItsNodesAreCutOff() throws Exception {
         String verdict = verdict(

@@ -17,7 +17,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/** Holds the pages that are written from the code against it; with {@code -Dpages=write}, as {@code .ci/docs} does, writes them first. */
+/**
+ * Checks that the generated documentation is up to date. With {@code -Dpages=write} (see {@code .ci/docs}), regenerates
+ * it first.
+ */
 class ReferencePageTest {
     private static final Path DOCS = Path.of("../docs");
     private static final Map<String, String> PAGES = pages();
@@ -45,7 +48,7 @@ class ReferencePageTest {
         return PAGES.keySet();
     }
 
-    /** The text of every page, by its path in {@code docs}. */
+    /** Returns the text of every page, by its path in {@code docs}. */
     private static Map<String, String> pages() {
         Map<String, String> pages = new LinkedHashMap<>();
         for (ReferencePage page : ReferencePage.values()) {

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The program as its user starts it, ended while one node's disk hangs, another's is read-only and a third has lost its power: no mount,
- * process, container or file stays behind, and nothing waits for the disk that hangs.
+ * Interrupts a run while one node's disk hangs, another's is read-only and a third has lost power. No mount, process,
+ * container or file may remain, and nothing may block on the hung disk.
  */
 @Timeout(600)
 final class SickDiskRunTest {
@@ -91,7 +91,7 @@ final class SickDiskRunTest {
         cleaned();
     }
 
-    /** What the kernel is asked for on a disk that nobody serves any more has an answer: nobody hangs there. */
+    /** I/O on a mount whose FUSE process has died must fail rather than hang. */
     @Test
     void isCleanedUpAfterWhenTheProcessOfTheDisksWasKilledFirst() throws Exception {
         cleansUpAfterTheDisks("local");
@@ -140,7 +140,7 @@ final class SickDiskRunTest {
                 .isIn(ExitCode.VALID.number(), ExitCode.UNKNOWN.number());
     }
 
-    /** A run of its own JVM in which every fault of the plan is in force. */
+    /** Starts a run in a separate JVM and waits until every fault of the plan is active. */
     private Process amidTheFaults(String environment, String system) throws IOException {
         if (environment.equals("docker")) {
             Needs.containers();
@@ -204,7 +204,10 @@ final class SickDiskRunTest {
                 .toList();
     }
 
-    /** Those that were told a path of the run, except ourselves: the program, its guard, its disks and its nodes, in any state but dead. */
+    /**
+     * Returns the other live processes with a path of the run on their command line: Schism, its reaper, FUSE and the
+     * nodes.
+     */
     private List<String> processes() {
         return ProcessHandle.allProcesses()
                 .map(process -> process.info().commandLine().orElse(""))

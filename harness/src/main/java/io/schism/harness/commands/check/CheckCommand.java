@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code schism check}: judges recorded histories, of runs and of anybody else. */
+/** {@code schism check}: checks histories recorded by Schism or by other tools. */
 @Command(
         name = "check",
         sortOptions = false,
@@ -122,7 +122,7 @@ public final class CheckCommand extends Subcommand {
     @Option(
             names = "--order",
             paramLabel = "auto|lines|time",
-            description = "What orders the operations; auto (default): the lines, unless timestamps contradict them.")
+            description = "Operation order; auto (default) uses line order unless the timestamps disagree with it.")
     private HistoryOptions.Order order = HistoryOptions.Order.AUTO;
 
     @Option(
@@ -176,7 +176,7 @@ public final class CheckCommand extends Subcommand {
                     Files.writeString(report, task.source().page(checked, commandLine()));
                 }
             } catch (MalformedHistoryException e) {
-                // One unreadable file must not keep the others from being judged.
+                // An unreadable file must not prevent the others from being checked.
                 output.unread(task.source().path(), String.valueOf(e.getMessage()));
                 unread = true;
             }
@@ -184,12 +184,12 @@ public final class CheckCommand extends Subcommand {
         return exit(worst, unread).number();
     }
 
-    /** What is invalid stays so whatever else could not be read. */
+    /** Returns the exit code. An invalid verdict takes precedence over an unreadable file. */
     private static ExitCode exit(Verdict worst, boolean unread) {
         return unread && worst != Verdict.INVALID ? ExitCode.USAGE : ExitCode.of(worst);
     }
 
-    /** A history and its checker; empty when the checker is to be guessed from the operations. */
+    /** A history and its checker, which is empty if it must be inferred from the operations. */
     private record Task(CheckSource source, Optional<Checker> checker) {}
 
     private List<String> commandLine() {
@@ -229,12 +229,11 @@ public final class CheckCommand extends Subcommand {
     private void refuseReport(Path page) {
         if (paths.size() > 1) {
             throw new UsageException(
-                    "--report (" + page + ") is about one PATH, not " + paths.size() + "; check the others without it");
+                    "--report (" + page + ") accepts one PATH, not " + paths.size() + "; check the others without it");
         }
         Path directory = page.toAbsolutePath().getParent();
         if (directory == null || !Files.isWritable(directory) || Files.isDirectory(page)) {
-            throw new UsageException(
-                    "--report (" + page + ") cannot be written; give a file in a folder that is there");
+            throw new UsageException("--report (" + page + ") cannot be written; give a file in an existing directory");
         }
     }
 
@@ -282,7 +281,8 @@ public final class CheckCommand extends Subcommand {
                         .allMatch(run -> KeysApart.keyed(run.history()).isPresent()))
                 .flatMap(operation -> task.source().withKeysApart());
         List<String> notes = apart.isPresent()
-                ? List.of(KeysApart.words(keyed.get()) + ", so values were taken apart, as with --independent")
+                ? List.of(KeysApart.words(keyed.get())
+                        + ", so values were split into key and value, as with --independent")
                 : List.of();
         HistoryChecking.Request request = new HistoryChecking.Request(model, workload, options(), allowed, repeat);
         List<CheckOutput.Checked> results = new ArrayList<>();

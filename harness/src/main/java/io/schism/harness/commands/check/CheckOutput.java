@@ -22,23 +22,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** How {@code schism check} reports what it found, file by file. */
+/** The output format of {@code schism check}, which reports one file at a time. */
 interface CheckOutput {
-    /** A file that was judged. */
+    /** Reports the result for a file. */
     void write(Checked checked) throws IOException;
 
-    /** A file that could not be read; the complaint names it, with line and column. */
+    /** Reports an unreadable file. The message includes the file name, line and column. */
     void unread(Path path, String complaint) throws IOException;
 
     /**
-     * One file as it was judged.
+     * The result of checking one file.
      *
-     * @param path as it was given
-     * @param result the checker's
-     * @param millis time of checking alone, in milliseconds; the median when it was repeated
-     * @param history what was judged
-     * @param dropped what the reader left out at a torn end, when it did
-     * @param notes what was assumed, each as one sentence
+     * @param path the path as given by the user
+     * @param result the checker's result
+     * @param millis the checking time in milliseconds; the median if the check was repeated
+     * @param history the checked history
+     * @param dropped a description of the truncated tail that the reader skipped, if any
+     * @param notes the assumptions made, one sentence each
      */
     record Checked(
             Path path,
@@ -53,10 +53,10 @@ interface CheckOutput {
     }
 
     /**
-     * For people: a line a file, below it what is wrong.
+     * Human-readable output: one line per file, followed by any violations.
      *
-     * @param out where verdicts go
-     * @param err where complaints go about files that cannot be read
+     * @param out receives verdicts
+     * @param err receives errors about unreadable files
      */
     record Text(PrintWriter out, PrintWriter err) implements CheckOutput {
         private static final int SHOWN = 3;
@@ -106,7 +106,7 @@ interface CheckOutput {
         }
     }
 
-    /** For programs: one JSON object a line for each file. */
+    /** Machine-readable output: one single-line JSON object per file. */
     record Json(PrintWriter out) implements CheckOutput {
         private static final JsonFactory JSON = new JsonFactory();
 
@@ -173,7 +173,7 @@ interface CheckOutput {
         }
     }
 
-    /** The evidence of a result and all its parts. */
+    /** Returns the evidence of a result and of all its parts. */
     private static List<Evidence> evidence(CheckResult result) {
         List<Evidence> all = new ArrayList<>(result.evidence());
         for (CheckResult part : result.parts()) {
@@ -182,14 +182,14 @@ interface CheckOutput {
         return all;
     }
 
-    /** Names of all anomalies: what the checkers list, and the titles of the evidence. */
+    /** Returns all anomaly names, from the checkers' details and from the evidence titles. */
     private static Set<String> anomalies(CheckResult result) {
         Set<String> names = listed(result, "anomalies");
         evidence(result).forEach(evidence -> names.add(evidence.title()));
         return names;
     }
 
-    /** The words that a result and its parts list under a key of their details, sorted. */
+    /** Returns the sorted names that a result and its parts list under this key of their details. */
     private static Set<String> listed(CheckResult result, String key) {
         Set<String> words = new TreeSet<>();
         Object given = result.details().get(key);

@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Where a history comes from, and what is known of it besides: a {@link RecordedRun}, an {@link EtcdReportFiles}, or a file of which nothing else is known. */
+/** A source of histories and their metadata: a {@link RecordedRun}, an {@link EtcdReportFiles}, or a plain file. */
 interface CheckSource {
-    /** Stands for standard input. */
+    /** The path that denotes standard input. */
     Path INPUT = Path.of("-");
 
-    /** The histories in a folder of Jepsen's, the best first. */
+    /** History file names in a Jepsen store directory, in order of preference. */
     List<String> OF_JEPSEN = List.of("history.edn", "history.edn.gz", "history.json", "history.txt", "history.txt.gz");
 
     /**
-     * What is at this path.
+     * Returns the source at this path.
      *
-     * @throws UsageException when that is a folder without a history; the message names one that has
+     * @throws UsageException if the path is a directory without a history; the message suggests a subdirectory with one
      */
     static CheckSource of(Path path, HistoryOptions options) {
         if (path.equals(INPUT)) {
@@ -67,47 +67,48 @@ interface CheckSource {
         }
     }
 
-    /** As it was given. */
+    /** Returns the path as given by the user. */
     Path path();
 
     /** Reads the history of each run in the source; there is at least one. */
     List<RecordedHistory> read() throws IOException;
 
     /**
-     * What judges it when neither {@code --model} nor {@code --workload} is given; empty when that is not known.
+     * Returns the checker to use without {@code --model} or {@code --workload}, or empty if the source names none.
      *
-     * @throws UsageException when it should be known and is not, or does not take the options
+     * @throws UsageException if the source's metadata is missing, or the checker does not accept the options
      */
     Optional<Checker> ownChecker(CheckerOptions given);
 
     /**
-     * What judges it when the user has chosen a checker.
+     * Adapts the checker that the user selected to this source.
      *
-     * @param name as it was chosen
+     * @param name the name that the user gave
      */
     default Checker chosen(String name, Checker checker) {
         return checker;
     }
 
-    /** The same with values taken apart into key and value; empty when it can only be read once. */
+    /** Returns this source with values split into key and value, or empty if it cannot be read again. */
     default Optional<CheckSource> withKeysApart() {
         return Optional.empty();
     }
 
     /**
-     * The verdict as a page of HTML.
+     * Renders the result as an HTML page.
      *
-     * @param command the command that was typed, word by word
+     * @param command the command line
      */
     default String page(CheckOutput.Checked checked, List<String> command) {
         return EvidencePage.html(path().toString(), checked.history(), checked.result(), command);
     }
 
     /**
-     * A history file, recorded by anybody.
+     * A history file from any tool.
      *
-     * @param path as it was given
-     * @param file that file, or the history in that folder; {@link #INPUT} for standard input
+     * @param path the path as given by the user
+     * @param file the history file, which is inside {@code path} if that is a directory; {@link #INPUT} for standard
+     *     input
      */
     record PlainFile(Path path, Path file, HistoryOptions options) implements CheckSource {
         @Override

@@ -23,13 +23,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which checkers {@code --model} and {@code --workload} mean. A workload is judged by its own checkers, wherever the history comes from. A name
- * that only workloads or only the catalog of checkers know is known to both options. Stateless.
+ * Resolves {@code --model} and {@code --workload} to checkers. A workload always uses its own checkers, whatever the
+ * source of the history. Each option falls back to the names of the other.
  */
 final class CheckerChoice {
     private CheckerChoice() {}
 
-    /** Every name that one of the two options takes. */
+    /** Returns every name that either option accepts. */
     static SortedSet<String> names() {
         SortedSet<String> names = CheckerCatalog.names();
         workloads().forEach(workload -> names.add(workload.name()));
@@ -37,18 +37,18 @@ final class CheckerChoice {
     }
 
     /**
-     * The checker of this name, or else the workload's.
+     * Returns the checker with this name, falling back to the workload's checkers.
      *
-     * @throws IllegalArgumentException when there is neither, or the options do not fit
+     * @throws IllegalArgumentException if the name is unknown or the options are invalid
      */
     static Checker model(String name, CheckerOptions given) {
         return CheckerCatalog.names().contains(name) ? checker(name, given) : workload(name, given);
     }
 
     /**
-     * The workload's own checkers, or else the checker of this name.
+     * Returns the checkers of the workload with this name, falling back to the checker catalog.
      *
-     * @throws IllegalArgumentException when there is neither, or the options do not fit
+     * @throws IllegalArgumentException if the name is unknown or the options are invalid
      */
     static Checker workload(String name, CheckerOptions given) {
         Optional<SessionWorkload> workload = find(name);
@@ -76,12 +76,15 @@ final class CheckerChoice {
         return CheckerCatalog.named(name, given);
     }
 
-    /** The workload of this name. */
+    /** Returns the workload with this name. */
     static Optional<SessionWorkload> find(String name) {
         return workloads().filter(workload -> workload.name().equals(name)).findFirst();
     }
 
-    /** Whether this names a workload that only one system has. Those write the histories of its users, such as Maelstrom's. */
+    /**
+     * Returns whether the workload is system-specific. Such workloads use their system's history format, such as
+     * Maelstrom's.
+     */
     static boolean ofOneSystem(@Nullable String name) {
         return name != null
                 && find(name).isPresent()
@@ -89,16 +92,16 @@ final class CheckerChoice {
                         .noneMatch(workload -> workload.name().equals(name));
     }
 
-    /** Those for stores, and those that only one system has. */
+    /** Returns the generic and the system-specific workloads. */
     private static Stream<SessionWorkload> workloads() {
         return Stream.concat(
                 Workloads.all().stream(), Systems.all().stream().flatMap(system -> system.workloads().stream()));
     }
 
     /**
-     * Refuses options that the workload's checkers would ignore.
+     * Rejects options that the workload's checkers would ignore.
      *
-     * @throws UsageException that names the first of them
+     * @throws UsageException naming the first such option
      */
     static void refuseForeignOptions(Workload workload, CheckerOptions given) {
         refuseForeignOptions("workload " + workload.name(), workload.checkerOptions(), given);
@@ -119,7 +122,7 @@ final class CheckerChoice {
         }
     }
 
-    /** The checkers of a workload, for a file. The one that decides speaks for all. */
+    /** Runs a workload's checkers on a file and reports the reason of the one that determines the verdict. */
     private record WorkloadChecker(String name, List<Checker> checkers) implements Checker {
         @Override
         public CheckResult check(History history, Budget budget) {
@@ -135,7 +138,7 @@ final class CheckerChoice {
                     ? CheckResult.unknown(
                             atEnd.checker(),
                             atEnd.reason()
-                                    + "; whether the nodes had time to agree before that read, the file does not say (:final? true does)")
+                                    + "; the history does not show whether the nodes had time to converge before that read (mark final reads with :final? true)")
                     : atEnd;
         }
 

@@ -18,8 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a history seems to have found there: the value that was read of every key before anything else was asked for. Models begin with nothing unless
- * {@code --initial} says otherwise, so a history of an older store is invalid until somebody says what it held. Stateless.
+ * Infers the initial value of a history from the first read of each key. Models start empty unless {@code --initial} is
+ * given, so the history of a prepopulated store would otherwise just be invalid.
  */
 final class EarlierValue {
     private static final Set<String> READS = Set.of("read", "get");
@@ -27,9 +27,9 @@ final class EarlierValue {
     private EarlierValue() {}
 
     /**
-     * What to say about an invalid history that is valid when it may begin with the value that was read first; empty for any other.
+     * Returns a hint if an invalid history becomes valid with the inferred initial value.
      *
-     * @param judges what judges it, for an initial value
+     * @param judges creates the checker for a given initial value
      */
     static Optional<String> hint(Function<Object, Checker> judges, History history, Budget budget) {
         return of(history)
@@ -42,11 +42,11 @@ final class EarlierValue {
         try {
             return CombinedChecker.careful(judges.apply(value), history, budget).verdict() == Verdict.VALID;
         } catch (IllegalArgumentException | UsageException e) {
-            return false; // it takes no initial value, or none like this
+            return false; // the checker does not accept this initial value
         }
     }
 
-    /** The one value that the first reads of all keys found, before any other operation on the key was invoked; empty when there is none. */
+    /** Returns the value that all keys had when read before any update was invoked, or empty if the keys disagree. */
     private static Optional<Object> of(History history) {
         Map<@Nullable Object, @Nullable Object> found = new HashMap<>();
         Set<@Nullable Object> changed = new HashSet<>();

@@ -22,10 +22,11 @@ import org.apache.commons.compress.archivers.ArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 
 /**
- * A report of etcd's robustness tests: a folder with one folder a client, an archive of it, or a file.
+ * A report from etcd's robustness tests: a directory with one subdirectory per client, an archive of it, or a single
+ * file.
  *
- * @param path as it was given
- * @param files those with requests and watches; the archive alone for one
+ * @param path the path as given by the user
+ * @param files the operation and watch files, or just the archive
  */
 record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     private static final String WORKLOAD = "store";
@@ -34,9 +35,9 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     private static final int DEEPEST = 4;
 
     /**
-     * The report at this path, or nothing when there is none.
+     * Returns the report at this path, or empty if there is none.
      *
-     * @throws UsageException when the path is a part of a report
+     * @throws UsageException if the path holds only part of a report, or several reports
      */
     static Optional<CheckSource> at(Path path) {
         try {
@@ -80,7 +81,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
         }
     }
 
-    /** Each report has revisions of its own. */
+    /** Rejects a path with several reports, because their revisions are unrelated. */
     private static void refuseSeveral(Path path, List<Path> files) {
         List<String> reports =
                 files.stream().map(EtcdReportFiles::folder).distinct().toList();
@@ -90,12 +91,12 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
         }
     }
 
-    /** The folder of the report that the file belongs to. */
+    /** Returns the directory of the report that contains the file. */
     private static String folder(Path file) {
         return file.toAbsolutePath().normalize().toString().replaceFirst("(/client-[^/]*)?/[^/]*$", "");
     }
 
-    /** One client alone does not know what the others wrote. */
+    /** Rejects a single client's files, because they lack the writes of the other clients. */
     private static void refusePart(Path path, List<Path> files) throws IOException {
         Path client = files.get(0).toAbsolutePath().normalize().getParent();
         Path report = client == null ? null : client.getParent();
@@ -107,8 +108,8 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
             return;
         }
         if (below(report).size() > files.size()) {
-            throw new UsageException(
-                    path + " is one client's part of a report of etcd's robustness tests; give the whole: " + report);
+            throw new UsageException(path
+                    + " is one client's part of a report of etcd's robustness tests; give the whole report: " + report);
         }
     }
 
@@ -124,7 +125,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
                 }
             } catch (IOException e) {
                 throw new MalformedHistoryException(
-                        file + " is damaged or cut off (" + e.getMessage() + "); copy it again");
+                        file + " is corrupt or truncated (" + e.getMessage() + "); copy it again");
             }
         }
         return List.of(report.history());
@@ -159,7 +160,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     public Checker chosen(String name, Checker checker) {
         if (!name.equals(WORKLOAD)) {
             throw new UsageException(path + " is a report of etcd's robustness tests, which " + name
-                    + " cannot judge; leave the option out, or give --workload store");
+                    + " cannot check; leave the option out, or give --workload store");
         }
         return EtcdReport.checker();
     }

@@ -13,11 +13,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What Maelstrom and Jepsen's tests of Kafka record, in the words of the same workloads here. Other histories stay as they are. Stateless.
+ * Translates histories from Maelstrom and from Jepsen's Kafka tests into the operations of Schism's workloads.
  *
  * <ul>
- *   <li>{@code broadcast} is {@code add}; the answer to an {@code echo} is a whole message, of which the text counts.
- *   <li>Requests to logs are transactions: {@code [[:send key message]]}, answered by {@code [[:send key [offset message]]]}, and {@code [[:poll]]}.
+ *   <li>{@code broadcast} becomes {@code add}. An {@code echo} response is reduced to its payload.
+ *   <li>Kafka transactions are split into their {@code [:send key message]} and {@code [:poll]} micro-operations.
  * </ul>
  */
 final class ForeignWords {
@@ -28,7 +28,7 @@ final class ForeignWords {
 
     private ForeignWords() {}
 
-    /** The history in the words of the workloads here. */
+    /** Returns the translated history, or the same history if nothing needs translating. */
     static History translated(History history) {
         List<Operation> translated = new ArrayList<>(history.size());
         Steps steps = new Steps(history);
@@ -67,12 +67,15 @@ final class ForeignWords {
                 operation.declaredErrorKind());
     }
 
-    /** Transactions of Kafka's tests. Each step becomes an operation; all but the first poll, or else the first message, have processes of their own. */
+    /**
+     * Splits Kafka transactions into operations. The merged poll, or else the first send, keeps the original process;
+     * every other send gets a new one.
+     */
     private static final class Steps {
         private final History history;
         private int free;
 
-        /** By place of an invocation, the first process of its further steps. */
+        /** The first additional process of each transaction, by the index of its invocation. */
         private final Map<Integer, Integer> further = new HashMap<>();
 
         Steps(History history) {
@@ -86,7 +89,10 @@ final class ForeignWords {
             return !of(place).isEmpty();
         }
 
-        /** The steps of the operation, or of its invocation where it says none; empty when it is none of Kafka's. */
+        /**
+         * Returns the micro-operations of an operation, or of its invocation if it has no value. Empty if it is not a
+         * Kafka transaction.
+         */
         private List<List<?>> of(int place) {
             Operation operation = history.get(place);
             int pair = history.pairOf(place);
@@ -127,7 +133,7 @@ final class ForeignWords {
                 next = free(place, messages.size());
             }
             for (List<?> message : messages) {
-                // Keys of polled logs are text, as all keys of maps.
+                // Poll results are maps, whose keys are always strings.
                 into.add(with(operation, next, SEND, List.of(String.valueOf(message.get(1)), message.get(2))));
                 next = next == operation.process() ? free(place, messages.size()) : next + 1;
             }
@@ -151,8 +157,8 @@ final class ForeignWords {
     }
 
     /**
-     * The same with the last read of each process marked as made at the end; empty where reads are marked, or a process has read nothing since the last
-     * addition.
+     * Returns the history with each process's last read marked as final. Empty if reads are already marked, or if a
+     * reader has not read since the last add.
      */
     static Optional<History> withFinalReads(History history) {
         int lastAddition = History.NONE;

@@ -39,11 +39,11 @@ final class HistoryChecking {
     private double millis;
 
     /**
-     * What the user asked for.
+     * The user's options for the check.
      *
      * @param model the value of {@code --model}, or null
      * @param workload the value of {@code --workload}, or null
-     * @param repeat how often the checker is run
+     * @param repeat the number of times to run the checker
      */
     record Request(
             @Nullable String model, @Nullable String workload, CheckerOptions options, Budget budget, int repeat) {}

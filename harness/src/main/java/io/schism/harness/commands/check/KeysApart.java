@@ -11,16 +11,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Judges a history whose keys stand in a field of their own, or that has but one. Where reads are invoked with {@code [key nil]}, transactions with
- * {@code [key transaction]}, or a compare-and-set with {@code [key [old new]]}, the values hold the keys: then a checker would compare values of different keys, and whatever it said would mean nothing.
+ * Guards a checker against {@code jepsen.independent} tuples. If reads are invoked with {@code [key nil]}, transactions
+ * with {@code [key transaction]}, or compare-and-set with {@code [key [old new]]}, the checker would compare values of
+ * different keys, so the verdict is unknown.
  *
- * @param checker judges the history when its values hold no keys
+ * @param checker checks the history if its values contain no keys
  */
 record KeysApart(Checker checker) implements Checker {
-    /** Operations that ask for a value and bring none. */
+    /** Operations that are invoked without a value. */
     private static final Set<String> READS = Set.of("read", "get", "dequeue", "drain");
 
-    /** A version and a value that are not known yet, as in Jepsen's tests of etcd. */
+    /** The {@code [version value]} placeholder of a read invocation in Jepsen's etcd tests. */
     static final List<?> NOTHING = Arrays.asList(null, null);
 
     @Override
@@ -38,7 +39,7 @@ record KeysApart(Checker checker) implements Checker {
                 .orElseGet(() -> checker.check(history, budget));
     }
 
-    /** What such an operation shows, as a sentence. */
+    /** Describes why the operation's value appears to contain a key. */
     static String words(Operation keyed) {
         return switch (keyed.f()) {
             case "txn" -> "transactions are invoked with [key transaction]";
@@ -47,9 +48,9 @@ record KeysApart(Checker checker) implements Checker {
         };
     }
 
-    /** The first operation whose value holds a key for sure. */
+    /** Returns the first operation whose value definitely contains a key. */
     static Optional<Operation> keyed(History history) {
-        // Where there are reads they tell; a compare-and-set alone may have a version in front.
+        // Prefer reads as evidence: the first element of a compare-and-set value may be a version.
         boolean reads = history.operations().stream().anyMatch(operation -> READS.contains(operation.f()));
         return history.operations().stream()
                 .filter(operation -> holdsKey(operation, !reads))

@@ -20,7 +20,7 @@ final class ModelFit {
     private static final List<String> LOCK = List.of("acquire", "release");
     private static final List<String> CAS = List.of("read", "write", "cas");
 
-    /** The operations of the checkers that go by the names of operations. */
+    /** The supported operations of each checker that dispatches on operation names. */
     private static final Map<String, List<String>> OPERATIONS = Map.ofEntries(
             entry("register", List.of("read", "write")),
             entry("cas-register", CAS),

@@ -12,13 +12,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a history is probably meant to be checked, by the names of its operations and the shape of their values.
+ * A model inferred from the operation names and value shapes of a history.
  *
- * @param name a name that {@code --model} takes
- * @param because what speaks for it, as half a sentence
+ * @param name a value for {@code --model}
+ * @param because the reason, as a clause that follows "because"
  */
 record ModelGuess(String name, String because) {
-    /** Words of operations, and the model that they belong to where no value tells more. The first row that the history contains counts. */
+    /** Fallback models by operation names. The first entry whose names all occur in the history wins. */
     private static final List<Map.Entry<Set<String>, String>> WORDS = List.of(
             Map.entry(Set.of("transfer"), "bank"),
             Map.entry(Set.of("enqueue"), "total-queue"),
@@ -35,11 +35,11 @@ record ModelGuess(String name, String because) {
             Map.entry(Set.of("cas"), "cas-register"),
             Map.entry(Set.of("write"), "register"));
 
-    /** The steps that are known, each with the most parts it has. */
+    /** The maximum length of each known micro-operation. */
     private static final Map<String, Integer> STEPS =
             Map.of("append", 3, "r", 3, "w", 3, "read", 3, "write", 3, "send", 3, "poll", 2);
 
-    /** The guess, or nothing when the operations speak of no model. */
+    /** Returns the inferred model, or empty if none matches. */
     static Optional<ModelGuess> of(History history) {
         Set<String> names = new TreeSet<>();
         Set<String> steps = new TreeSet<>();
@@ -80,7 +80,7 @@ record ModelGuess(String name, String because) {
             return Optional.of(new ModelGuess("bank", "balances are read"));
         }
         if (read instanceof List<?> && names.contains("write") && !lists) {
-            return Optional.empty(); // lists are read that nobody wrote
+            return Optional.empty(); // reads return lists, but no list is written
         }
         return WORDS.stream()
                 .filter(row -> names.containsAll(row.getKey()))
@@ -110,7 +110,7 @@ record ModelGuess(String name, String because) {
                 : new ModelGuess("counter", "the same amount is added repeatedly");
     }
 
-    /** Whether keys that nobody wrote are read as the empty string, as in programs written in Go. */
+    /** Returns whether unwritten keys read as the empty string, as is common in Go programs. */
     static boolean emptyAtFirst(History history) {
         boolean empty = false;
         boolean unset = false;
@@ -135,7 +135,7 @@ record ModelGuess(String name, String because) {
         return Optional.of(new ModelGuess(name, "the steps of transactions are " + String.join(", ", steps)));
     }
 
-    /** Adds the names of the steps where the value is a transaction: a list of {@code [f, key, value]}, or what Kafka's tests write. */
+    /** Collects the micro-operation names if the value is a list of {@code [f, key, value]} or a Kafka transaction. */
     private static void stepsOf(@Nullable Object value, Set<String> into) {
         if (!(value instanceof List<?> list) || list.isEmpty()) {
             return;

@@ -33,15 +33,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A run directory. It names the workload, whose checkers judge it, and keeps what the run found beside the history: a fault without proof, or
- * a cluster that did not recover, keeps a run from being valid when it is checked again. The last line may be torn because the run was killed.
+ * A Schism run directory. The recorded workload selects the checkers. Findings outside the history, such as an
+ * unverified fault or a failed recovery, still prevent a valid verdict when the run is checked again. The last line of
+ * the history may be truncated if the run was killed.
  *
  * @param path the directory
- * @param run the run in it
- * @param options how the history is read
+ * @param run the run stored in it
+ * @param options the options for reading the history
  */
 record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implements CheckSource {
-    /** Whether there is a run at this path. */
+    /** Returns whether this path is a run directory. */
     static boolean at(Path path) {
         return Files.exists(path.resolve("run.json")) || Files.exists(path.resolve("history.jsonl"));
     }
@@ -91,7 +92,10 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
                 .orElse(checker);
     }
 
-    /** The system's own of this name, or else any. A system that is unknown here was given by {@code --plugin} or in JUnit. */
+    /**
+     * Returns the run's workload, preferring a system-specific one. An unknown system came from {@code --plugin} or
+     * JUnit.
+     */
     private static Optional<SessionWorkload> workload(RunInfo info) {
         List<SessionWorkload> own = Systems.names().contains(info.system())
                 ? Systems.named(info.system()).workloads()
@@ -106,7 +110,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
         return workload.runCheckers(settings(info), given.given().isEmpty() ? promise(info) : given);
     }
 
-    /** What the run itself was judged by. */
+    /** Returns the guarantees that the original run was checked against. */
     private static CheckerOptions promise(RunInfo info) {
         return Systems.all().stream()
                 .filter(system -> system.name().equals(info.system()))
@@ -115,20 +119,20 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
                 .orElseGet(CheckerOptions::ofDefaults);
     }
 
-    /** Of a run that came to no verdict: what its last faults did may only show in the final reads, which it may not have made. */
+    /** Returns unknown for a run without a verdict: it may lack the final reads that would expose its last faults. */
     private List<CheckResult> brokenOff() {
         return List.of(CheckResult.unknown(
                 "harness",
-                "the run came to no end"
+                "the run did not finish"
                         + run.readFaults().stream()
                                 .filter(fault -> !fault.proven() || fault.healed() == null)
                                 .findFirst()
-                                .map(open -> ", and whether " + open.name() + " happened and was undone is not known")
+                                .map(open -> ", and whether " + open.name() + " was injected and healed is unknown")
                                 .orElse("")
-                        + "; what was recorded breaks no promise"));
+                        + "; the recorded history has no violations"));
     }
 
-    /** The checker of the states that the nodes reported, if these were recorded. */
+    /** Returns the replica consistency checker if the nodes' states were recorded. */
     private Optional<Checker> replicas() {
         if (!Files.isReadable(run.replicasFile())) {
             return Optional.empty();
@@ -140,7 +144,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
         }
     }
 
-    /** The part of the run's settings that its checkers ask for. */
+    /** Returns the run's settings that its checkers need. */
     private static WorkloadOptions settings(RunInfo info) {
         WorkloadOptions.Builder builder = WorkloadOptions.builder().seed(info.seed());
         if (info.concurrency() > 0) {

@@ -14,12 +14,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the history of a run again that had come to a verdict. A history that has lost operations since, or does not show the violation that was found in it,
- * keeps the run from being valid.
+ * Checks the history of a completed run again. The verdict cannot be valid if operations have since been lost, or if
+ * the original violation is no longer found.
  *
- * @param checker judges the history
- * @param before the verdict that the run came to
- * @param samePromise whether the checker judges the same as then
+ * @param checker checks the history
+ * @param before the run's original result
+ * @param samePromise whether the checker checks the same guarantees as the original run
  */
 record SameHistory(Checker checker, CheckResult before, boolean samePromise) implements Checker {
     @Override
@@ -40,10 +40,7 @@ record SameHistory(Checker checker, CheckResult before, boolean samePromise) imp
             return doubt(now, lost.get() + (violated ? "; " + found : ""));
         }
         return violated && samePromise
-                ? doubt(
-                        now,
-                        found
-                                + ", but its history does not show that any more; history.jsonl was changed, or the checker")
+                ? doubt(now, found + ", but the violation is no longer found; history.jsonl or the checker has changed")
                 : now;
     }
 
@@ -53,7 +50,10 @@ record SameHistory(Checker checker, CheckResult before, boolean samePromise) imp
         return CheckResult.compose(name(), parts);
     }
 
-    /** How much of the history is gone, by what the run counted; empty when nothing is, or the run counted nothing. */
+    /**
+     * Describes how much of the history is missing according to the run's statistics. Empty if it is complete or there
+     * are no statistics.
+     */
     private Optional<String> lost(History history) {
         Map<?, ?> counted = before.parts().stream()
                 .filter(part -> part.checker().equals("statistics"))
@@ -64,8 +64,8 @@ record SameHistory(Checker checker, CheckResult before, boolean samePromise) imp
         long left = history.operations().stream().filter(Operation::ofClient).count();
         return left >= lines
                 ? Optional.empty()
-                : Optional.of(String.format(
-                        Locale.ROOT, "history.jsonl was cut off: %,d of its %,d lines are there", left, lines));
+                : Optional.of(
+                        String.format(Locale.ROOT, "history.jsonl is truncated: %,d of %,d lines remain", left, lines));
     }
 
     /** Counts one line per invocation and one per completion. The totals cannot be used: they exclude bookkeeping. */

@@ -8,7 +8,7 @@ import java.util.function.Function;
 public final class Columns {
     private Columns() {}
 
-    /** One line for the heads and one for each row; a column is a function of the row. */
+    /** Formats a header line and one line per row. Each column function extracts a cell from a row. */
     public static <T> String aligned(List<String> heads, List<T> rows, List<Function<T, String>> columns) {
         List<List<String>> lines = new ArrayList<>();
         lines.add(heads);

@@ -7,7 +7,7 @@ public enum ExitCode {
     VALID(0),
     INVALID(1),
     UNKNOWN(2),
-    /** The command was called wrongly. */
+    /** The command line was invalid. */
     USAGE(64),
     /** The harness itself failed; this says nothing about the system under test. */
     HARNESS(70);
@@ -18,12 +18,12 @@ public enum ExitCode {
         this.number = number;
     }
 
-    /** The exit status of the process. */
+    /** Returns the process exit status. */
     public int number() {
         return number;
     }
 
-    /** The exit code for a verdict. */
+    /** Returns the exit code for a verdict. */
     public static ExitCode of(Verdict verdict) {
         return switch (verdict) {
             case VALID -> VALID;

@@ -9,14 +9,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Ctrl-C, SIGTERM and SIGHUP stop a run early instead of ending the program; a second signal ends the program. A shutdown hook would not work: the
- * hooks of libraries run at the same time, and one of them removes containers that still have to be healed. The JDK's signal class is used by
- * reflection, because the compiler warns about it and the warning cannot be suppressed. Where the class is missing, a signal ends the program.
+ * Turns Ctrl-C, SIGTERM and SIGHUP into a graceful stop; a second signal halts the JVM.
+ *
+ * <p>A shutdown hook would race with the hooks of libraries, one of which removes containers that still need healing.
+ * {@code sun.misc.Signal} is accessed by reflection, because its compiler warning cannot be suppressed. If the class is
+ * missing, signals terminate the JVM as usual.
  */
 public final class Interrupts implements AutoCloseable {
     private static final String[] SIGNALS = {"INT", "TERM", "HUP"};
 
-    /** A terminal that closes can send this twice, from the shell and from the kernel, so it never counts as a second signal. */
+    /** Never counts as a second signal: a closing terminal can send it twice, from the shell and from the kernel. */
     private static final String HANGUP = "SIGHUP";
 
     private final Object[] former = new Object[SIGNALS.length];
@@ -27,7 +29,7 @@ public final class Interrupts implements AutoCloseable {
         this.stop = stop;
     }
 
-    /** Handles signals until it is closed. When two are nested, a signal reaches the outer one first, then the inner one. */
+    /** Installs a handler until {@link #close}. With nested handlers, a signal reaches the outer one first. */
     public static Interrupts handledBy(Runnable stop) {
         Interrupts interrupts = new Interrupts(stop);
         try {
@@ -38,12 +40,12 @@ public final class Interrupts implements AutoCloseable {
                 interrupts.former[i] = handle(SIGNALS[i], handlerType, handler);
             }
         } catch (ReflectiveOperationException | IllegalArgumentException unavailable) {
-            return interrupts; // signals now end the program, and a run has no verdict then
+            return interrupts; // a signal will terminate the JVM without a verdict
         }
         return interrupts;
     }
 
-    /** Whether there was a signal. */
+    /** Returns whether a signal was received. */
     public boolean asked() {
         return asked.get();
     }
@@ -55,7 +57,7 @@ public final class Interrupts implements AutoCloseable {
         }
     }
 
-    /** The one outside this one. Looks at all signals: a program started in the background ignores Ctrl-C, so that one has no handler. */
+    /** Returns the enclosing handler. Checks all signals, because a background process has no SIGINT handler. */
     private Optional<Interrupts> surrounding() {
         for (Object outer : former) {
             if (outer != null

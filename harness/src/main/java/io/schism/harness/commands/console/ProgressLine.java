@@ -12,13 +12,13 @@ import java.util.TimerTask;
 import java.util.function.Supplier;
 
 /**
- * Shows where a run is: in a terminal on one line that is rewritten, below what {@link #say} has printed; elsewhere in a new line now and then. Safe
- * for several threads.
+ * Displays the progress of a run. On a terminal it rewrites one line below the output of {@link #say}; otherwise it
+ * prints a new line periodically. Thread-safe.
  */
 public final class ProgressLine implements AutoCloseable {
     private static final int PLAIN_SECONDS = 10;
     private static final String ERASE = "\r\u001b[K";
-    /** Makes the terminal cut a line that is too long, so that nobody has to know its width. */
+    /** Disables line wrapping, so the terminal width need not be known. */
     private static final String CUT = "\u001b[?7l";
 
     private static final String WRAP = "\u001b[?7h";
@@ -31,21 +31,21 @@ public final class ProgressLine implements AutoCloseable {
     private boolean shown;
 
     /**
-     * Shows nothing yet.
+     * Creates an idle progress line.
      *
-     * @param rewrites whether the writer is a terminal, which can rewrite a line
+     * @param rewrites whether the writer is a terminal that can rewrite a line
      */
     public ProgressLine(PrintWriter out, boolean rewrites) {
         this.out = out;
         this.rewrites = rewrites;
     }
 
-    /** Starts to show a run whose workload takes so long. */
+    /** Starts displaying the progress of a run with the given time limit. */
     public void follow(RunProgress run, Duration limit) {
         follow(() -> words(run, limit));
     }
 
-    /** Starts to show these words, which it asks for now and then. */
+    /** Starts displaying the supplied text, which is polled periodically. */
     public void follow(Supplier<String> words) {
         int seconds = rewrites ? 1 : PLAIN_SECONDS;
         TimerTask showing = new TimerTask() {
@@ -57,7 +57,7 @@ public final class ProgressLine implements AutoCloseable {
         timer.schedule(showing, seconds * 1000L, seconds * 1000L);
     }
 
-    /** Prints a line that stays. */
+    /** Prints a permanent line above the progress line. */
     public synchronized void say(String line) {
         erase();
         out.println(line);
@@ -72,7 +72,7 @@ public final class ProgressLine implements AutoCloseable {
         String text = words.get();
         if (rewrites) {
             erase();
-            // What is cut leaves its last character in the last column, hence the space.
+            // A clipped line leaves its last character in the last column, hence the trailing space.
             SafeWriter.printTrusted(out, CUT + SafeWriter.escape(text) + " " + WRAP);
             shown = true;
         } else {
@@ -113,7 +113,7 @@ public final class ProgressLine implements AutoCloseable {
         shown = false;
     }
 
-    /** Ends the showing and leaves the cursor at the beginning of an empty line. */
+    /** Stops the updates and leaves the cursor at the start of an empty line. */
     @Override
     public void close() {
         timer.cancel();

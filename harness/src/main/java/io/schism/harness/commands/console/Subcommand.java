@@ -6,7 +6,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** What all commands share: {@code --help}, its width, and where they print. {@link #call} returns an {@link ExitCode}. */
+/**
+ * Base class of all commands: provides {@code --help} and the output writers. {@link #call} returns the number of an
+ * {@link ExitCode}.
+ */
 @Command(mixinStandardHelpOptions = true, usageHelpWidth = 110)
 public abstract class Subcommand implements Callable<Integer> {
     @Spec

@@ -2,7 +2,7 @@ package io.schism.harness.commands.console;
 
 import java.io.IOException;
 
-/** The streams of the program that a person may be looking at. */
+/** The standard output streams and their terminal capabilities. */
 public enum Terminal {
     OUT("1"),
     ERR("2");
@@ -13,13 +13,16 @@ public enum Terminal {
         this.descriptor = descriptor;
     }
 
-    /** Whether the stream shows colours: on a terminal, unless the user wants none (no-color.org). */
+    /** Returns whether the stream is a terminal and {@code NO_COLOR} (no-color.org) is unset or empty. */
     public boolean hasColours() {
         String refused = System.getenv("NO_COLOR");
         return (refused == null || refused.isEmpty()) && rewrites();
     }
 
-    /** Whether a line can be rewritten: on a terminal. {@link System#console} does not tell which of the streams is one. */
+    /**
+     * Returns whether the stream is a terminal that can rewrite a line. {@link System#console} cannot tell this per
+     * stream.
+     */
     public boolean rewrites() {
         if (System.getenv("TERM") == null || "dumb".equals(System.getenv("TERM"))) {
             return false;

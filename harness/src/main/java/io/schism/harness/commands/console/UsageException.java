@@ -1,6 +1,6 @@
 package io.schism.harness.commands.console;
 
-/** Wrong usage that the parser cannot find. The message is one line that says how to fix it. Ends in exit code 64. */
+/** A usage error that the parser cannot detect (exit code 64). The message is one line and includes a hint. */
 public final class UsageException extends RuntimeException {
     public UsageException(String message) {
         super(message);

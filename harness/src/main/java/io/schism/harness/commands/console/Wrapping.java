@@ -6,17 +6,20 @@ import java.util.List;
 
 /** Breaks text into lines for a terminal, where a Chinese character takes two columns. */
 public final class Wrapping {
-    /** What must not begin a line. */
+    /** Punctuation that must not start a line. */
     private static final String CLOSING = "，。；：？！、）」』”’】》";
 
-    /** What must not end one. */
+    /** Punctuation that must not end a line. */
     private static final String OPENING = "（「『“‘【《";
 
     private static final int IDEOGRAPHS = 0x2E80;
 
     private Wrapping() {}
 
-    /** Each line of the text in as many lines as it needs; the later ones stand under the first word after a gap of two spaces. */
+    /**
+     * Wraps each line to the width in columns. Continuation lines align with the text after a leading label and two
+     * spaces, if any.
+     */
     public static String wrapped(String text, int width) {
         List<String> lines = new ArrayList<>();
         text.lines().forEach(line -> wrap(line, width, lines));
@@ -65,7 +68,7 @@ public final class Wrapping {
         return (next >= IDEOGRAPHS || last >= IDEOGRAPHS) && CLOSING.indexOf(next) < 0 && OPENING.indexOf(last) < 0;
     }
 
-    /** How many columns of a terminal the text takes. */
+    /** Returns the display width of the text in terminal columns. */
     public static int columns(CharSequence text) {
         return text.chars().map(Wrapping::columns).sum();
     }

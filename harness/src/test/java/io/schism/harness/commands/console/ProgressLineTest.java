@@ -37,7 +37,7 @@ class ProgressLineTest {
         assertThat(written.toString().lines()).hasSize(2).noneMatch(shown -> shown.matches(".*\\p{Cntrl}.*"));
     }
 
-    /** What remains on the screen: a line that was erased is gone. */
+    /** Returns the text left on the screen after erased lines are removed. */
     private String screen() {
         return written.toString().replace(System.lineSeparator(), "\n").replaceAll("[^\n]*\r\u001b\\[K", "");
     }
