@@ -114,8 +114,8 @@ final class DoctorCommand extends Subcommand {
             Map<String, Object> object = new LinkedHashMap<>();
             object.put("about", about);
             object.put("name", finding.name());
-            object.put("works", finding.works());
-            object.put("words", finding.words());
+            object.put("available", finding.works());
+            object.put("message", finding.words());
             out.println(Json.line(object));
         }
     }

@@ -17,4 +17,11 @@ class DoctorCommandTest {
                 .asString()
                 .startsWith(" no  " + host);
     }
+
+    @Test
+    void printsAvailabilityAndMessageAsJson() {
+        CommandRun run = CommandRun.of("doctor", "--env", "ssh", "--hosts", "host.invalid", "--json");
+
+        assertThat(run.out()).contains("\"available\":false", "\"message\":\"");
+    }
 }
