@@ -8,7 +8,7 @@
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>harness</artifactId>
-  <description>The run, nights, time-outs, lessons, known bugs, and the command line.</description>
+  <description>Test runs, campaigns, timeout tuning, lessons, known bugs and the command line.</description>
 
   <dependencies>
     <dependency>
