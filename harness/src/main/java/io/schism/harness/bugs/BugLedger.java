@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The known bugs, each convicted by one command. The figures were measured on two cores that other programs used too, so elsewhere they are only
- * a hint; {@code ./schism bugs NAME --repeat N} measures them again.
+ * The catalog of known bugs, each reproduced by one command. Rates and times were measured on two shared cores and will
+ * differ elsewhere; {@code ./schism bugs NAME --repeat N} measures them again.
  */
 public final class BugLedger {
     private static final String ETCD = "--system etcd --nodes 3 ";
@@ -25,8 +25,8 @@ public final class BugLedger {
             + " --targets leader --fault-interval 2s --time-limit 15s";
     private static final String JETCD = "--system etcd --set client=jetcd-0.8.2";
     private static final String LOST_ANSWER = """
-            When the connection breaks after the transaction was executed but before its answer arrives, the \
-            client runs it again and returns the second answer""";
+            When the connection breaks after the transaction was executed but before its response arrives, the \
+            client runs it again and returns the second response""";
     private static final String[] JETCD_REPORTS = {
         "https://jepsen.io/analyses/jetcd-0.8.2", "etcd-io/etcd#14890", "etcd-io/jetcd#1445"
     };
@@ -61,22 +61,20 @@ public final class BugLedger {
     private static final String JRAFT =
             "--system jraft-store --set election-ms=5000 --rate 100 --time-limit 18s --plan builtin:";
 
-    /** The examples that bring systems, by the name of the system. */
+    /** The directories of the examples that provide systems, by system name. */
     static final Map<String, String> EXAMPLES = Map.of("jraft-store", "docs/examples/sofajraft");
 
     private static final List<KnownBug> ALL = List.of(
             row("etcd-serializable-reads", "etcd 3.4.23, serializable reads", "partition, pause")
                     .onlyEtcd("3.4.23")
-                    .breaks("linearizable reads", "A member that is cut off answers from its own old state")
+                    .breaks("linearizable reads", "A partitioned member serves stale reads from its local state")
                     .reported("https://jepsen.io/analyses/etcd-3.4.3")
                     .recognizedBy(Signature.of(Symptom.LOCAL_READ, "etcd", Map.of("read", "serializable")))
                     .guilty(ETCD + "--set read=serializable " + LEADER_FAULTS)
                     .healthy(ETCD + LEADER_FAULTS)
                     .convicted(3, 3, 30),
             row("ratis-default-reads", "Apache Ratis 3.3.0, default reads", LEADER_DROP_INBOUND)
-                    .breaks(
-                            "linearizable reads",
-                            "A deposed leader that does not know it yet answers from its own old state")
+                    .breaks("linearizable reads", "A stale leader serves stale reads from its local state")
                     .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "ratis", Map.of("read", "default"))
                             .seenIn("3.3.0"))
                     .guilty(HELD_ANSWERS + " --set read=default")
@@ -86,9 +84,9 @@ public final class BugLedger {
                     .breaks("linearizable reads", """
                             A read waits for heartbeats together with earlier reads at the same commit index \
                             (ReadIndexHeartbeats), and that index does not move while the leader is cut off. So late \
-                            answers to earlier heartbeats release the read, although another leader accepts writes by \
+                            responses to earlier heartbeats release the read, although another leader accepts writes by \
                             then. Once an index was acknowledged, later reads at it ask nobody (since RATIS-1643). The \
-                            healthy twin writes a log entry before each read""")
+                            control run writes a log entry before each read""")
                     .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "ratis", Map.of("read", "linearizable"))
                             .seenIn("3.3.0"))
                     .guilty(HELD_ANSWERS)
@@ -123,7 +121,7 @@ public final class BugLedger {
                             "strict serializability",
                             LOST_ANSWER
                                     + ". Updates get lost, and information flows in circles. Most runs miss it: the node must"
-                                    + " die within the few milliseconds between the transaction and its answer")
+                                    + " die within the few milliseconds between the transaction and its response")
                     .reported(JETCD_REPORTS)
                     .guilty(JETCD + " --workload wr " + KILLS)
                     .healthy(JETCD + "-without-retries --workload wr " + KILLS)
@@ -140,7 +138,7 @@ public final class BugLedger {
             row("etcd-stale-linearizable-reads", "etcd 3.4.23 and 3.5.16", "delay to the leader, then partition")
                     .onlyEtcd("3.4.23", "3.5.16")
                     .breaks("linearizable reads", """
-                            Members repeat a ReadIndex request with its old number, so late answers to the first request \
+                            Members repeat a ReadIndex request with its old number, so late responses to the first request \
                             release reads that began after the leader was deposed. Fixed in 3.4.42, 3.5.28 and 3.6.9""")
                     .reported("etcd-io/etcd#20418")
                     .recognizedBy(Signature.of(Symptom.LATE_READ_INDEX, "etcd", Map.of("read", "linearizable"))
@@ -150,8 +148,8 @@ public final class BugLedger {
                     .convicted(3, 5, 41),
             row("etcd-progress", "etcd 3.4.23, progress of watches", "none")
                     .onlyEtcd("3.4.23")
-                    .breaks("a watch is told everything up to its progress", """
-                            When a client asks how far its watch is, the answer overtakes changes that are still on their \
+                    .breaks("a progress notification follows all earlier events", """
+                            The response to a progress request overtakes events that are still on their \
                             way. Fixed in 3.4.25 and 3.5.8""")
                     .reported("etcd-io/etcd#15220")
                     .guilty(STORE + " --set known-bugs=15220")
@@ -160,17 +158,17 @@ public final class BugLedger {
             row("etcd-compacted-deletion", "etcd 3.4.23, compaction at a deletion", "none")
                     .onlyEtcd("3.4.23")
                     .breaks("a watch from the compacted revision misses nothing", """
-                            A compaction also forgets a deletion at its own revision, so a watch that begins there is not \
-                            told of it. Fixed in 3.4.34 and 3.5.16""")
+                            A compaction also forgets a deletion at its own revision, so a watch that begins there does not \
+                            deliver it. Fixed in 3.4.34 and 3.5.16""")
                     .reported("etcd-io/etcd#18089")
                     .guilty(STORE + " --set known-bugs=18089")
                     .healthy(STORE + " --set known-bugs=18089 --binary 3.5.16+")
                     .convicted(3, 3, 12),
             row("etcd-old-reads", "etcd 3.4 to 3.6, old reads in transactions", "none")
-                    .breaks("equal copies", """
+                    .breaks("replica consistency", """
                             A transaction writes, and reads a revision that was compacted. The member that was asked refuses \
                             it. The others have dropped the read, whose answer nobody wants from them, and do the writes. \
-                            From then on the copies differ. The healthy twin compacts too, but reads no old revisions in \
+                            From then on the replicas diverge. The control run compacts too, but reads no old revisions in \
                             transactions. Fixed in 3.7.0""")
                     .reported("etcd-io/etcd#18667")
                     .guilty(STORE + " --set known-bugs=18089,18667 --binary 3.5.16+")
@@ -186,7 +184,7 @@ public final class BugLedger {
             row("etcd-future-watch", "etcd 3.5.16, snapshot every 100 entries", "partition of 24 s")
                     .breaks("a watch begins where it was asked to", """
                             A watch waits for a revision that is still to come. When its member returns and receives a snapshot, \
-                            the watch is told of the changes before that revision too. Fixed in 3.4.38, 3.5.22 and 3.6.2""")
+                            the watch delivers the events before that revision too. Fixed in 3.4.38, 3.5.22 and 3.6.2""")
                     .reported("etcd-io/etcd#20221")
                     .guilty(FUTURE_WATCH + " --binary 3.5.16")
                     .healthy(FUTURE_WATCH + " --binary 3.5.22+")
@@ -205,9 +203,9 @@ public final class BugLedger {
                     .convicted(5, 5, 32),
             row("etcd-leases-after-partition", "etcd 3.5 to 3.7, leases", "partition of the leader")
                     .breaks("a lease lives as long as it is renewed", """
-                            A leader that is cut off begins to revoke leases that are renewed at its successor, 16 at a time. When \
+                            A partitioned leader begins to revoke leases that are renewed at its successor, 16 at a time. When \
                             the partition is over, it is a follower, and the rest of the revocations goes out through the new leader. \
-                            The healthy twin has a shorter election time-out, so the old leader steps down before leases run out""")
+                            The control run has a shorter election timeout, so the old leader steps down before leases run out""")
                     .recognizedBy(Signature.of(Symptom.PARTITIONED_LEADER_REVOKES, "etcd", Map.of())
                             .seenIn("3.5", "3.6", "3.7"))
                     .guilty(CUT_LEADER)
@@ -216,7 +214,7 @@ public final class BugLedger {
             row("etcd-leases-after-pause", "etcd 3.5 to 3.7, leases", "pause of the leader")
                     .breaks("a lease lives as long as it is renewed", """
                             A leader that wakes up after a pause believes that leases have run out, although they were renewed at its \
-                            successor, and has them revoked. The healthy twin pauses followers""")
+                            successor, and has them revoked. The control run pauses followers""")
                     .recognizedBy(Signature.of(Symptom.PAUSED_LEADER_REVOKES, "etcd", Map.of())
                             .seenIn("3.5", "3.6", "3.7"))
                     .guilty(PAUSED + "leader")
@@ -228,7 +226,7 @@ public final class BugLedger {
                             "slow data file of the leader")
                     .breaks("a revoked lease is gone", """
                             A leader that applies changes late renews a lease although its revocation was acknowledged. So a lock can \
-                            have two owners. The healthy twin turns the feature gate off""")
+                            have two owners. The control run turns the feature gate off""")
                     .guilty(LATE_STATE)
                     .healthy(LATE_STATE + WITHOUT_FAST_RENEWAL)
                     .convicted(6, 10, 42),
@@ -249,7 +247,7 @@ public final class BugLedger {
                     .healthy("--system ratis --nodes 3 " + SLOW_SYNC)
                     .convicted(9, 12, 14),
             row("ratis-composed-appends", "Apache Ratis 3.3.0, composed appends (its default)", "slow fsync, partition")
-                    .breaks("equal copies", """
+                    .breaks("replica consistency", """
                             A follower recognizes the entries that it is still writing by index alone \
                             (NavigableIndices.alreadyExists). When a new leader sends another entry for the same index, \
                             the follower takes it for a repetition: it acknowledges the entry, never writes it, and \
@@ -260,7 +258,7 @@ public final class BugLedger {
             row("jraft-reads-while-replacing", "SOFAJRaft 1.4.1, its default reads", "partition, replaced member")
                     .breaks("linearizable reads", """
                             While a member is replaced in one step, a leader asks only the new members whether it still \
-                            leads. Two of the old ones can have elected another. The healthy twin replaces nobody""")
+                            leads. Two of the old ones can have elected another. The control run replaces nobody""")
                     .guilty(JRAFT + "replace-during-partition")
                     .healthy(JRAFT + "partition-new-leader")
                     .convicted(4, 5, 26),
@@ -314,15 +312,15 @@ public final class BugLedger {
         return name.equals(MISSING_PREV_KV.id()) ? name : named(name).name();
     }
 
-    /** All rows, in the order of the lists. */
+    /** Returns all bugs in listing order. */
     public static List<KnownBug> all() {
         return ALL;
     }
 
     /**
-     * The row of this name.
+     * Returns the bug with this name.
      *
-     * @throws IllegalArgumentException when there is none; the message lists all names
+     * @throws IllegalArgumentException if there is no such bug; the message lists the names
      */
     public static KnownBug named(String name) {
         return ALL.stream()

@@ -8,18 +8,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Fault plans that come with the ledger, for bugs that random faults rarely trigger: {@code --plan builtin:NAME}. */
+/** Built-in fault plans ({@code --plan builtin:NAME}) for bugs that random faults rarely trigger. */
 public final class BugPlans {
     private static final String PREFIX = "builtin:";
 
     private BugPlans() {}
 
     /**
-     * The lines of a plan, in the format of {@code faults.jsonl}.
+     * Returns the lines of a built-in plan, in the format of {@code faults.jsonl}.
      *
      * @param given the value of {@code --plan}
-     * @return empty when it is a file and not a plan of the ledger
-     * @throws IllegalArgumentException when the ledger has no plan of this name
+     * @return empty if the value names a file
+     * @throws IllegalArgumentException if there is no such built-in plan
      */
     public static Optional<List<String>> lines(String given) {
         String plan = Aliases.plan(given);

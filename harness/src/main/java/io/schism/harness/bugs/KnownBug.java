@@ -7,21 +7,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A promise that released software breaks, or may break. Immutable.
+ * A known or suspected bug in released software. Immutable.
  *
- * @param name as {@code ./schism bugs NAME} takes it
+ * @param name the name for {@code ./schism bugs NAME}
  * @param software the software and its version
- * @param etcd the versions of etcd that show the bug, one of which must be on the PATH; empty when any or none will do
- * @param fault the fault that triggers the bug, in a few words
- * @param promise the broken promise, in a few words
- * @param explanation how it is broken, in sentences
- * @param upstream where the bug is reported: {@code etcd-io/etcd#15271} or an address; empty when nowhere
- * @param expected what the guilty runs are expected to end with
- * @param attempts how many guilty runs to make at most
- * @param guilty arguments of {@code ./schism test} that trigger the bug
- * @param healthy arguments that differ only in what causes the bug; every such run must be valid
- * @param measured results of the guilty runs when they were last measured
- * @param signature by what a failed run is recognized as this bug; null when nothing tells it from others for certain
+ * @param etcd the affected etcd versions, one of which must be on the PATH; empty if there is no such requirement
+ * @param fault a short description of the triggering fault
+ * @param promise the violated guarantee
+ * @param explanation the mechanism of the bug
+ * @param upstream the upstream reports, as {@code etcd-io/etcd#15271} or URLs; empty if unreported
+ * @param expected the expected outcome of the reproduction
+ * @param attempts the maximum number of reproduction attempts
+ * @param guilty the arguments of {@code ./schism test} that trigger the bug
+ * @param healthy the arguments of the control run, which lacks only the cause of the bug and must be valid
+ * @param measured the last measured reproduction rate
+ * @param signature identifies the bug in a failed run; null if it cannot be identified reliably
  */
 public record KnownBug(
         String name,
@@ -47,11 +47,11 @@ public record KnownBug(
         healthy = List.copyOf(healthy);
     }
 
-    /** What a row expects of its guilty runs. */
+    /** The expected outcome of the reproduction attempts. */
     public enum Expected {
-        /** At least one of the attempts is convicted. */
+        /** At least one attempt is invalid. */
         CONVICTED("invalid"),
-        /** The bug may exist, but no run has shown it yet. Either outcome is fine, and a conviction is news. */
+        /** The bug is suspected but has never been reproduced. Either outcome is accepted. */
         HUNTED("hunted");
 
         private final String word;
@@ -60,18 +60,18 @@ public record KnownBug(
             this.word = word;
         }
 
-        /** The word in lists. */
+        /** Returns the label shown in listings. */
         public String word() {
             return word;
         }
     }
 
     /**
-     * Results of real runs; {@code ./schism bugs NAME --repeat N} measures them again.
+     * A measured reproduction rate. {@code ./schism bugs NAME --repeat N} repeats the measurement.
      *
-     * @param runs how many runs were made, with seeds from 1
-     * @param convictions how many of them were convicted
-     * @param seconds median time of a convicted run, from the start of the cluster to the verdict; 0 without convictions
+     * @param runs the number of runs, with seeds starting at 1
+     * @param convictions the number of invalid runs
+     * @param seconds the median time from cluster start to an invalid verdict; 0 if no run was invalid
      */
     public record Measured(int runs, int convictions, int seconds) {
         public Measured {
@@ -81,23 +81,25 @@ public record KnownBug(
             }
         }
 
-        /** {@code 3 of 5 runs convicted, 26 s}. */
+        /** Describes the counts and the median time. */
         public String words() {
             return convictions + " of " + runs + " runs convicted" + (convictions == 0 ? "" : ", " + seconds + " s");
         }
 
-        /** The probability that one run convicts, with 95 % confidence: {@code 23 to 88 %}. Runs must not stop at a conviction. */
+        /**
+         * Returns the 95% confidence interval of the rate. Valid only if the series did not stop at the first failure.
+         */
         public String bounds() {
             return new Proportion(convictions, runs).bounds();
         }
     }
 
-    /** The workload of the guilty runs. */
+    /** Returns the workload that reproduces the bug. */
     public String workload() {
         return argument(guilty, "--workload").orElse("register");
     }
 
-    /** The same bug tried by another workload, at that one's own rate and concurrency. What was measured stays that of the first. */
+    /** Returns a copy that uses another workload at its default rate and concurrency. Keeps {@code measured}. */
     public KnownBug triedBy(String other) {
         return new KnownBug(
                 name,
@@ -126,24 +128,24 @@ public record KnownBug(
         return words;
     }
 
-    /** The system that is tested, as {@code --system} names it. */
+    /** Returns the value of {@code --system}. */
     public String system() {
         return argument(guilty, "--system").orElse("ratis");
     }
 
-    /** The folder of the example that brings the system; empty for systems that come with Schism. */
+    /** Returns the directory of the example that provides the system; empty for built-in systems. */
     public Optional<String> example() {
         return Optional.ofNullable(BugLedger.EXAMPLES.get(system()));
     }
 
-    /** The command line that makes a run with these arguments. */
+    /** Returns the command line for a run with these arguments. */
     public String command(List<String> arguments) {
         return "./schism "
                 + example().map(folder -> "--plugin " + folder + "/target ").orElse("") + "test "
                 + String.join(" ", arguments);
     }
 
-    /** What must be there to try the bug, in words. */
+    /** Describes the software required to reproduce the bug. */
     public String needs() {
         if (example().isPresent()) {
             return "an example: build it as %s/README.md says, then run ./schism --plugin %s/target bugs %s"
@@ -166,13 +168,13 @@ public record KnownBug(
         return at < 0 ? Optional.empty() : Optional.of(arguments.get(at + 1));
     }
 
-    /** How to avoid it, in words: what the healthy runs do otherwise. */
+    /** Describes a workaround, derived from the options in which the control run differs. */
     String mend() {
         String more = difference(healthy, guilty);
         return more.isEmpty() ? "leave out " + difference(guilty, healthy) : "run with " + more;
     }
 
-    /** The options of the first that the second does not have, each with its value. */
+    /** Returns the options and values that are in {@code some} but not in {@code others}. */
     private static String difference(List<String> some, List<String> others) {
         List<String> options = new ArrayList<>();
         for (int i = 0; i < some.size(); i += 2) {
@@ -184,14 +186,14 @@ public record KnownBug(
         return String.join(" ", options);
     }
 
-    /** Starts a row of the ledger. */
+    /** Starts building an entry. */
     static Builder row(String name, String software, String fault) {
         return new Builder(name, software, fault);
     }
 
-    /** Builds a row; {@link #convicted} or {@link #hunted} comes last. */
+    /** Builds an entry. Finish with {@link #convicted} or {@link #hunted}. */
     static final class Builder {
-        /** If all attempts miss although the chance of that is below this, the row is broken. */
+        /** The accepted probability that all attempts miss the bug by chance. */
         private static final double TOLERATED = 0.01;
 
         private static final int MOST_ATTEMPTS = 10;
@@ -213,7 +215,7 @@ public record KnownBug(
             this.fault = fault;
         }
 
-        /** Needs one of these versions of etcd. */
+        /** Requires one of these etcd versions. */
         Builder onlyEtcd(String... versions) {
             etcd = List.of(versions);
             return this;
@@ -245,12 +247,12 @@ public record KnownBug(
             return this;
         }
 
-        /** What was measured; the number of attempts follows from it. */
+        /** Builds a reproduced bug, and derives the number of attempts from the measurement. */
         KnownBug convicted(int convictions, int runs, int seconds) {
             return build(Expected.CONVICTED, attempts(convictions, runs), new Measured(runs, convictions, seconds));
         }
 
-        /** This many runs were made, and none was convicted. */
+        /** Builds a suspected bug that none of {@code runs} runs reproduced. */
         KnownBug hunted(int runs) {
             return build(Expected.HUNTED, 1, new Measured(runs, 0, 0));
         }
@@ -273,8 +275,8 @@ public record KnownBug(
         }
 
         /**
-         * How many runs it takes until it is very unlikely that all of them miss. By the rule of succession, with {@code c} of {@code n} runs
-         * convicted, the next run misses with probability {@code (n - c + 1) / (n + 2)}.
+         * Returns how many attempts make it unlikely that all miss the bug. By the rule of succession, after {@code c}
+         * reproductions in {@code n} runs the next run misses with probability {@code (n - c + 1) / (n + 2)}.
          */
         private static int attempts(int convictions, int runs) {
             double miss = (runs - convictions + 1.0) / (runs + 2.0);

@@ -1,6 +1,6 @@
 /**
- * The ledger of known bugs in released software: {@link io.schism.harness.bugs.BugLedger} lists them, each with the run that convicts it
- * and the healthy twin that must pass.
+ * Known bugs in released software. {@link io.schism.harness.bugs.BugLedger} lists each with a run that reproduces it
+ * and a control run that must pass.
  */
 @NullMarked
 package io.schism.harness.bugs;

@@ -9,19 +9,20 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Probabilistic delta debugging: leaves out as many elements at once as promise the greatest gain, and learns from each attempt which of them are
- * needed (Wang, Shen, Chen, Xiong and Zhang, "Probabilistic delta debugging", ESEC/FSE 2021). Needs fewer tests than halving when tests are dear.
+ * Probabilistic delta debugging (Wang, Shen, Chen, Xiong and Zhang, "Probabilistic delta debugging", ESEC/FSE 2021).
+ * Removes the subset with the highest expected gain, and updates the probability that each element is needed after
+ * every test. Needs fewer tests than bisection.
  */
 final class DeltaDebugging {
-    /** How likely an element is needed before anything is known. */
+    /** The prior probability that an element is needed. */
     private static final double AT_FIRST = 0.2;
 
     private DeltaDebugging() {}
 
     /**
-     * The elements without those that are not needed, in their order. No two may be equal.
+     * Returns the needed elements in their original order. The elements must be distinct.
      *
-     * @param enough whether these alone will do; asked for fewer and fewer
+     * @param enough tests whether a subset still reproduces the failure
      */
     static <T> List<T> of(List<T> elements, Predicate<List<T>> enough) {
         List<T> left = new ArrayList<>(elements);
@@ -45,10 +46,10 @@ final class DeltaDebugging {
         }
     }
 
-    /** The least needed elements, as many as make the expected gain greatest; none when all are certainly needed. */
+    /** Returns the subset whose removal has the highest expected gain; empty if every element is needed. */
     private static <T> List<T> bestToLeaveOut(List<T> left, Map<T, Double> needed) {
         List<T> sorted = new ArrayList<>(left);
-        // Of equals the last goes first: what comes late in a run is seldom what broke it.
+        // On a tie, remove later elements first: late faults rarely cause the failure.
         Collections.reverse(sorted);
         sorted.sort(Comparator.comparingDouble(element -> needed.getOrDefault(element, 1.0)));
         List<T> best = List.of();

@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Keeps the folder of a night small: the oldest valid runs lose all but their summary. Runs that are not valid or broke a limit stay whole. */
+/**
+ * Limits a campaign's disk usage by reducing the oldest valid runs to their summaries. Runs that are not valid or
+ * exceeded a limit are kept in full.
+ */
 final class DiskBudget {
     private static final Set<String> SUMMARY = Set.of("run.json", "verdict.json", "faults.jsonl", "report.html");
 
@@ -20,14 +23,14 @@ final class DiskBudget {
     private final long most;
     private final Consumer<String> narrator;
 
-    /** A budget of so many bytes for this folder. */
+    /** Creates a budget of {@code most} bytes for the directory. */
     DiskBudget(NightFolder folder, long most, Consumer<String> narrator) {
         this.folder = folder;
         this.most = most;
         this.narrator = narrator;
     }
 
-    /** Strips runs until the folder holds no more than it may, and no more than half of what the disk has for it. */
+    /** Prunes runs until the directory is within the budget and uses at most half of the space available to it. */
     void make() {
         try {
             long size = size(folder.path());

@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * Repeats a setup until it is clear whether it still fails as the first run did: a sequential probability ratio test (Wald, "Sequential tests of
- * statistical hypotheses", Annals of Mathematical Statistics 16(2), 1945). Every try is written down, so that a search that was interrupted goes through
- * them again without a run. Used by one thread.
+ * Decides whether a setup still reproduces a failure, with a sequential probability ratio test (Wald, "Sequential tests
+ * of statistical hypotheses", Annals of Mathematical Statistics 16(2), 1945). Every trial is logged, so a resumed
+ * search replays the results instead of running them again. Not thread-safe.
  */
 final class FailureCheck {
-    /** How often a smaller plan may be accepted although it has lost most of its power. */
+    /** The probability of accepting a smaller plan that fails much less often than the original. */
     static final double WRONGLY_ACCEPTED = 0.05;
-    /** How often a smaller plan may be refused although it fails nearly as often. */
+    /** The probability of rejecting a smaller plan that fails almost as often as the original. */
     static final double WRONGLY_REFUSED = 0.2;
 
-    /** A plan is as good as the first when it fails at least this often, compared with it. */
+    /** The fraction of the original failure rate at which a plan counts as equally good. */
     private static final double KEPT = 0.8;
 
     private static final double LOST = 0.25;
@@ -29,10 +29,10 @@ final class FailureCheck {
     private final Map<String, List<Boolean>> known = new HashMap<>();
     private final Map<String, List<Boolean>> made = new HashMap<>();
 
-    /** A line of the file. */
+    /** A line of the trial log. */
     private record Try(String setup, boolean failed) {}
 
-    /** Goes on with the tries that this file holds, if there is one. */
+    /** Resumes from the trials in {@code file}, if it exists. */
     FailureCheck(Path file) {
         this.file = file;
         JsonLines.read(file, Try.class)
@@ -40,7 +40,7 @@ final class FailureCheck {
                         .add(done.failed));
     }
 
-    /** One more try, by a run or from the file; returns whether it failed as the first run did. */
+    /** Runs or replays one trial, and returns whether it reproduced the failure. */
     boolean once(Setup setup, BooleanSupplier run) {
         List<Boolean> mine = made.computeIfAbsent(setup.key(), key -> new ArrayList<>());
         List<Boolean> before = known.getOrDefault(setup.key(), List.of());
@@ -54,10 +54,10 @@ final class FailureCheck {
     }
 
     /**
-     * Whether the setup fails about as often as the first did.
+     * Returns whether the setup fails about as often as the original.
      *
-     * @param rate how often that one fails
-     * @param run one run of the setup
+     * @param rate the failure rate of the original
+     * @param run runs the setup once and returns whether it failed
      */
     boolean stillFails(Setup setup, double rate, BooleanSupplier run) {
         double good = KEPT * rate;
@@ -76,7 +76,7 @@ final class FailureCheck {
         return !made.getOrDefault(setup.key(), List.of()).isEmpty();
     }
 
-    /** How often the setup failed so far, in words with the bounds of the true rate. */
+    /** Describes the observed failure rate and its confidence interval. */
     String odds(Setup setup) {
         List<Boolean> mine = made.getOrDefault(setup.key(), List.of());
         if (mine.isEmpty()) {
@@ -86,7 +86,7 @@ final class FailureCheck {
         return failed + " of " + mine.size() + " runs (" + new Proportion(failed, mine.size()).bounds() + ")";
     }
 
-    /** How often a setup was run, and how often it failed as the first run did. */
+    /** The number of trials that reproduced the failure, and the total. */
     record Count(int failed, int runs) {}
 
     Count count(Setup setup) {
@@ -94,13 +94,13 @@ final class FailureCheck {
         return new Count((int) mine.stream().filter(each -> each).count(), mine.size());
     }
 
-    /** By the rule of succession, so that a few tries never say "always" or "never". */
+    /** Estimates the failure rate by the rule of succession, which never yields 0 or 1. */
     double rate(Setup setup) {
         List<Boolean> mine = made.getOrDefault(setup.key(), List.of());
         return (mine.stream().filter(each -> each).count() + 1.0) / (mine.size() + 2.0);
     }
 
-    /** The rate that the setup surely has, with 95 % confidence. */
+    /** Returns the lower 95% confidence bound of the failure rate. */
     double surely(Setup setup) {
         Count count = count(setup);
         return count.runs == 0 ? 0 : new Proportion(count.failed, count.runs).lower();

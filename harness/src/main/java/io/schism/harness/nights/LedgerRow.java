@@ -7,15 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A run that was made small as a row of {@link io.schism.harness.bugs.BugLedger}, in Java. Immutable.
+ * A shrunk run, formatted as a Java entry for {@link io.schism.harness.bugs.BugLedger}. Immutable.
  *
- * @param name of the bug
- * @param guilty the smallest run that fails
- * @param healthy the same with other settings, which passed each time
- * @param found how often the guilty one failed
+ * @param name the name of the bug
+ * @param guilty the smallest failing run
+ * @param healthy the control run, which has other settings and always passed
+ * @param found how often the failing run reproduced the bug
  */
 record LedgerRow(String name, Setup guilty, Setup healthy, Count found) {
-    /** The row; only the explanation is left for a person to write. */
+    /** Returns the source code, with placeholders for the explanation and the duration. */
     String java() {
         String faults = String.join(
                 ", ",

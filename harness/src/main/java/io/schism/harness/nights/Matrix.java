@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a night tries, as {@code nightly.yaml} says it; what the file leaves out is everything that there is. Immutable.
+ * | * The test matrix of a campaign, read from {@code nightly.yaml}. An omitted list selects everything. Immutable.
  *
  * <pre>{@code
  * targets:
@@ -39,12 +39,12 @@ import org.jspecify.annotations.Nullable;
  * accept: [ratis-linearizable-reads]
  * }</pre>
  *
- * @param places what to test and where; all that this machine has when empty
- * @param workloads what clients do; all when empty
- * @param faults families or {@code family:variant}; all when empty
- * @param limits what no run without a broken promise may exceed either
- * @param accept known bugs of {@link BugLedger} that do not make the night invalid
- * @param file where each part is in the file
+ * | * @param places the targets; empty for all on this machine
+ * @param workloads the workload names; empty for all
+ * @param faults the fault families or variants; empty for all
+ * @param limits the service limits that every run must meet
+ * @param accept the known bugs from {@link BugLedger} that do not make the campaign invalid
+ * @param file the source file, for error messages
  */
 record Matrix(
         List<Entry> places,
@@ -76,14 +76,14 @@ record Matrix(
     }
 
     /**
-     * One thing to test.
+     * An entry of {@code targets}.
      *
-     * @param system as {@code --system} takes it
+     * @param system the value of {@code --system}
      * @param environment {@code local}, {@code docker} or {@code ssh}
-     * @param hosts the machines of {@code ssh}
-     * @param version as {@code --binary} takes it, or null for the default
-     * @param set settings, as {@code --set} takes them
-     * @param weight how many runs it gets where others get one
+     * @param hosts the hosts for {@code ssh}
+     * @param version the value of {@code --binary}; empty for the default
+     * @param set the values of {@code --set}
+     * @param weight the target's relative share of the runs
      */
     record Entry(
             String system,
@@ -143,11 +143,11 @@ record Matrix(
     }
 
     /**
-     * Limits of service; a run that exceeds one fails the night although no promise was broken.
+     * Service limits. A run that exceeds one fails the campaign even without a violation.
      *
-     * @param p99 for the 99th percentile of the latencies of a run
-     * @param outage for the longest time without a success in a run
-     * @param errors for the percentage of calls that no node served although no fault touched them
+     * @param p99 the maximum p99 latency of a run
+     * @param outage the maximum period of unavailability in a run
+     * @param errors the maximum percentage of requests that failed as unavailable although no fault affected them
      */
     record Limits(Optional<Duration> p99, Optional<Duration> outage, Optional<Double> errors) {
         private static final Pattern PERCENTAGE = Pattern.compile("(\\d+(?:\\.\\d+)?) ?%");
@@ -166,7 +166,7 @@ record Matrix(
                     Optional.ofNullable(errors).map(Limits::percentage));
         }
 
-        /** The first limit that these figures exceed: {@code p99 was 3 s, over the limit of 2 s}. */
+        /** Returns the first limit that the metrics exceed. */
         Optional<Exceeded> exceeded(Map<String, Double> figures) {
             return exceeded("p99", p99, figures.get(NightRun.P99))
                     .or(() -> exceeded("outage", outage, figures.get(NightRun.OUTAGE)))
@@ -207,11 +207,11 @@ record Matrix(
         }
     }
 
-    /** A value that the file must not have. */
+    /** Signals an invalid value in the file. */
     static final class WrongValue extends IllegalArgumentException {
         private static final long serialVersionUID = 1;
 
-        /** Which part, from the object that is being read: {@code /weight}. */
+        /** The JSON pointer of the value, relative to the object being read, such as {@code /weight}. */
         final String part;
 
         WrongValue(String part, String message) {
@@ -237,7 +237,7 @@ record Matrix(
                 : FaultCatalog.standard().variant(label.fault(), label.variant());
     }
 
-    /** A list that is left out means everything. One that is written and empty would mean the same, which nobody means. */
+    /** Rejects an explicitly empty list, which would unexpectedly select everything, as an omitted list does. */
     private static <T> List<T> copy(String name, @Nullable List<T> list) {
         if (list != null && list.isEmpty()) {
             throw new WrongValue("/" + name, name + " is empty; leave it out to test everything");
@@ -249,7 +249,7 @@ record Matrix(
         return new Matrix(places, workloads, faults, limits, accept, from);
     }
 
-    /** Describes the places, workloads and faults that the file names and no run has tested; empty if there are none. */
+    /** Describes the targets, workloads and faults that the file names and no run has tested; empty if there are none. */
     String untested(List<Place> all, List<NightRun> runs) {
         List<String> missing = new ArrayList<>();
         if (!places.isEmpty()) {
@@ -291,7 +291,7 @@ record Matrix(
                         || FaultLabel.parse(variant).fault().equals(name));
     }
 
-    /** Whether a night of the other one is a night of this one, whichever known bugs they accept. */
+    /** Returns whether both matrices define the same campaign, ignoring {@code accept}. */
     boolean asksTheSame(Matrix other) {
         return places.equals(other.places)
                 && workloads.equals(other.workloads)
@@ -299,7 +299,7 @@ record Matrix(
                 && limits.equals(other.limits);
     }
 
-    /** Whether a run may have this fault, {@code family:variant}. */
+    /** Returns whether the matrix selects this fault variant. */
     boolean allows(String fault) {
         return faults.isEmpty()
                 || faults.contains(fault)

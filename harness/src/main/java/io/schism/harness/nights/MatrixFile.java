@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A {@code nightly.yaml} and the line of each of its parts, so that every error can say where it is. Immutable.
+ * A {@code nightly.yaml} with the line number of each value, for error messages. Immutable.
  *
- * @param lines by part: {@code /targets/0/set/read}
+ * @param lines the line numbers by JSON pointer, such as {@code /targets/0/set/read}
  */
 record MatrixFile(Path path, String text, Map<String, Integer> lines) {
-    /** What there is when no file was given. */
+    /** The placeholder for a campaign without a matrix file. */
     static final MatrixFile NONE = new MatrixFile(Path.of("nightly.yaml"), "", Map.of());
 
     private static final String COPY = "nightly.yaml";
@@ -38,9 +38,9 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
     }
 
     /**
-     * Reads the file.
+     * Reads a matrix.
      *
-     * @throws IllegalArgumentException when it cannot be read, or has a key or a value that it must not have; one line that says where
+     * @throws IllegalArgumentException if the file is unreadable or invalid; the message names the line
      */
     static Matrix read(Path file) {
         String text;
@@ -77,11 +77,11 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
             throw new IllegalArgumentException(
                     file + (place == null ? "" : ", line " + place.getLineNr()) + ": " + why, e);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // there is none in memory
+            throw new UncheckedIOException(e); // unreachable: the text is in memory
         }
     }
 
-    /** The folder of the night that this matrix asks for: this one, or the first beside it that holds no night of another matrix. */
+    /** Returns {@code first} or its first sibling directory that is unused or holds a campaign of this matrix. */
     static NightFolder folder(NightFolder first, Matrix matrix) {
         NightFolder folder = first;
         for (int number = 2; !holds(folder, matrix); number++) {
@@ -90,25 +90,25 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         return folder;
     }
 
-    /** Whether the folder holds a night of this matrix, or none. */
+    /** Returns whether the directory holds a campaign of this matrix, or no runs. */
     private static boolean holds(NightFolder folder, Matrix matrix) {
         return of(folder).asksTheSame(matrix) || folder.runs().isEmpty();
     }
 
-    /** What the night in this folder was asked for. */
+    /** Returns the matrix of the campaign in this directory. */
     static Matrix of(NightFolder folder) {
         Path copy = folder.path().resolve(COPY);
         return Files.exists(copy) ? read(copy) : Matrix.ALL;
     }
 
-    /** Leaves a copy in the folder of a night, so that it is known what the night was asked for. */
+    /** Copies the file into the campaign's directory. */
     void write(NightFolder folder) {
         if (!text.isEmpty()) {
             folder.write(COPY, text);
         }
     }
 
-    /** {@code /targets/0/weight}. */
+    /** Returns the JSON pointer of the error, such as {@code /targets/0/weight}. */
     private static String part(JsonMappingException e) {
         return e.getPath().stream()
                 .map(step -> "/" + (step.getFieldName() == null ? step.getIndex() : step.getFieldName()))
@@ -146,7 +146,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         return new MatrixFile(file, text, lines);
     }
 
-    /** What to throw when this part is wrong. A part that the file does not have is where its parent is. */
+    /** Returns an exception that names the line of a value, or of its nearest ancestor if the value is absent. */
     IllegalArgumentException wrong(String part, String why) {
         String known = part;
         while (!known.isEmpty() && !lines.containsKey(known)) {

@@ -24,18 +24,18 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Makes one night of the parts that several machines have made of it. The parts stay as they are. */
+/** Merges the shards of a campaign that ran on several machines. Does not modify the shards. */
 public final class MergedNight {
     private static final String RUNS = "runs";
 
     private MergedNight() {}
 
     /**
-     * Puts the parts together and writes the report.
+     * Merges the shards and writes the report.
      *
-     * @param parts the folders of their nights, each with its {@code night.jsonl}
-     * @param night where to; what it holds is replaced when the parts hold it too, so that parts can be merged again
-     * @throws IllegalArgumentException when these are not parts of one night, in one line
+     * @param parts the shard directories, each with a {@code night.jsonl}
+     * @param night the destination; replaced if the shards contain all of its runs, so a merge can be repeated
+     * @throws IllegalArgumentException if the shards do not belong to one campaign
      */
     public static NightReport of(List<Path> parts, NightFolder night) {
         Map<String, Place> places = new LinkedHashMap<>();
@@ -72,7 +72,7 @@ public final class MergedNight {
         return report;
     }
 
-    /** What all parts were asked for. */
+    /** Returns the matrix that all shards share. */
     private static Matrix matrix(List<Path> parts) {
         Matrix first = MatrixFile.of(NightFolder.at(parts.get(0)));
         for (Path part : parts) {
@@ -84,7 +84,7 @@ public final class MergedNight {
         return first;
     }
 
-    /** Which parts the others tell of and nobody gave, and what the others have not done, in words. */
+    /** Describes missing shards and the unfinished work of the others. */
     private static Optional<String> missing(List<Path> parts) {
         List<NightPart> shares =
                 parts.stream().flatMap(part -> NightPart.read(part).stream()).toList();
@@ -106,7 +106,7 @@ public final class MergedNight {
         return run.started() + " " + run.number() + " " + run.arguments();
     }
 
-    /** Makes room for the whole night, but never at the cost of a run that the parts do not hold. */
+    /** Removes the destination, unless it holds a shard or a run that no shard has. */
     private static void clear(NightFolder night, List<Path> parts, Set<String> inParts) {
         boolean itself =
                 parts.stream().anyMatch(part -> NightFolder.at(part).path().startsWith(night.path()));
@@ -134,14 +134,16 @@ public final class MergedNight {
         return Stream.concat(some.stream(), others.stream()).distinct().toList();
     }
 
-    /** The run as it is found in the whole night. Each machine has its own canary to find. */
+    /**
+     * Relocates a run into the merged campaign. Canaries are named by shard, because each shard must detect its own.
+     */
     private static NightRun moved(NightRun run, String part) {
         Path directory = Path.of(run.directory()).normalize();
         boolean inside = directory.startsWith(RUNS) && directory.getNameCount() > 1;
         return run.at(run.canary() ? run.place() + ", " + part : run.place(), inside ? part + "/" + directory : "");
     }
 
-    /** Links files where it can, which costs neither time nor room. What is no plain file, such as the link to the latest run, is left out. */
+    /** Copies regular files, as hard links where possible. Skips symbolic links, such as the one to the latest run. */
     private static void copy(Path from, Path to) {
         if (!Files.isDirectory(from)) {
             return;

@@ -31,12 +31,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Many runs under one budget, judged as one. First comes the canary, a run with a known bug that must be found; then what failed in earlier
- * nights and has not passed since; then what has not been tried for the longest time. A part of the budget is kept to make new failures small. Call {@link #run} once;
- * {@link #stop} from any thread.
+ * A campaign: many runs under one time budget, with one verdict. The canary, a run with a known bug that must be
+ * detected, comes first. Unresolved failures of earlier campaigns follow, then the combinations that were tested least
+ * recently. Part of the budget is reserved for shrinking new failures.
+ *
+ * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class Night {
-    /** Nodes answer reads from their own copies, and one is cut off: stale reads show within seconds, also on a busy machine. */
+    /** Partitions a node that serves local reads, which causes stale reads within seconds, even on a busy machine. */
     private static final List<String> CANARY = List.of(
             "test",
             "--system",
@@ -53,13 +55,13 @@ public final class Night {
             "12s");
 
     private static final int MOST_CANARIES = 4;
-    /** How long a run takes as long as nothing is known. */
+    /** The assumed duration of a run until one has finished. */
     private static final Duration GUESS = Duration.ofSeconds(45);
-    /** Which part of the budget is kept for new kinds of failure, once there are any. */
+    /** The divisor of the budget that is reserved for shrinking, once there is a new kind of failure. */
     private static final int SHARE_TO_SHRINK = 4;
-    /** Less is not enough to repeat a run and to leave something out of it. */
+    /** The minimum time needed to reproduce a failure and try a smaller plan. */
     private static final Duration LEAST_TO_SHRINK = Duration.ofMinutes(3);
-    /** After so many failures in a row a place is left alone for some minutes: its engine may be gone, or the disk full. */
+    /** Consecutive harness errors after which a target is skipped for a while; Docker may be down or the disk full. */
     private static final int FAILURES = 3;
 
     private static final Duration REST = Duration.ofMinutes(10);
@@ -78,29 +80,29 @@ public final class Night {
     private final long began;
     private final Duration spentBefore;
     private final List<Place> places;
-    /** The kinds of failure that this process has tried to make small. */
+    /** The kinds of failure that this process has tried to shrink. */
     private final Set<String> shrunk = new HashSet<>();
 
-    /** How many runs this process has made, without canaries. */
+    /** The number of runs that this process has completed, excluding canaries. */
     private int made;
 
     private volatile boolean stopped;
     private volatile Optional<Shrink> shrinking = Optional.empty();
 
     /**
-     * A night; goes on with the runs that its folder holds already. If they were made for another matrix, this is another night, and gets a folder of its own
-     * beside that one.
+     * Creates a campaign, or resumes the one in {@code folder}. If that campaign used a different matrix, the new one
+     * gets a sibling directory.
      *
      * @param schism the command that starts Schism, without a subcommand
-     * @param folder of the night when there is no other on this day
-     * @param budget how long it may last, with what an interrupted part of it has spent
-     * @param matrix the {@code nightly.yaml}, or empty for all there is
-     * @param shard which part of the plan is ours, from 1
-     * @param shards how many parts there are
-     * @param keep how many bytes the folder may hold before valid runs lose all but their summary
-     * @param narrator told a line for each run
-     * @throws IllegalArgumentException when the matrix is wrong, in one line that says where
-     * @throws EnvironmentException when nothing can be tested here
+     * @param folder the directory of the day's first campaign
+     * @param budget the time limit, including time spent before an interruption
+     * @param matrix the {@code nightly.yaml}, or empty to test everything
+     * @param shard the shard of the plan to run, starting at 1
+     * @param shards the number of shards
+     * @param keep the directory size in bytes above which valid runs are reduced to their summaries
+     * @param narrator receives a progress line for each run
+     * @throws IllegalArgumentException if the matrix is invalid; the message names the line
+     * @throws EnvironmentException if nothing can be tested on this machine
      */
     public Night(
             List<String> schism,
@@ -114,7 +116,7 @@ public final class Night {
         this(schism, folder, budget, matrix, shard, shards, keep, narrator, System::nanoTime);
     }
 
-    /** As the other one, with a clock that counts nanoseconds. */
+    /** Creates a campaign with an injected nanosecond clock. */
     Night(
             List<String> schism,
             NightFolder folder,
@@ -163,9 +165,9 @@ public final class Night {
     }
 
     /**
-     * Runs until the budget is spent, and writes the report after each run.
+     * Runs until the budget is spent, and updates the report after each run.
      *
-     * @throws RunStoreException when another process makes this night
+     * @throws RunStoreException if another process is running this campaign
      */
     public NightReport run() {
         try (NightFolder.Hold alone = folder.hold()) {
@@ -173,16 +175,16 @@ public final class Night {
         }
     }
 
-    /** Where the night is kept. */
+    /** Returns the campaign's directory. */
     public NightFolder folder() {
         return folder;
     }
 
     /**
-     * Returns the lines that describe what a night with these arguments would run. Writes nothing, executes no program
-     * that the matrix names, and contacts none of its hosts.
+     * Describes what a campaign with these arguments would run. Writes nothing, executes no program that the matrix
+     * names, and contacts none of its hosts.
      *
-     * @throws IllegalArgumentException if the matrix is wrong
+     * @throws IllegalArgumentException if the matrix is invalid
      */
     public static List<String> preview(
             NightFolder folder, Duration budget, Optional<Path> matrix, Consumer<String> narrator) {
@@ -224,7 +226,7 @@ public final class Night {
         canary();
         NightReport report = report(plan, earlier, goesOn());
         shrinkNew(report);
-        // Every machine makes the same plan and takes its part of it; so does a night that goes on.
+        // The plan is deterministic, so shards and resumed campaigns recompute it and skip the runs of others.
         while (timeForRun(Duration.ZERO)) {
             PlannedRun planned = plan.next();
             if (plan.number() % shards != shard % shards || done.contains(plan.number())) {
@@ -244,7 +246,7 @@ public final class Night {
         return report(plan, earlier, missing());
     }
 
-    /** What the report says until the night has ended; it stays there if the night is killed. */
+    /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */
     private String goesOn() {
         return "this night has not ended: " + spentOfBudget() + " are over";
     }
@@ -253,7 +255,7 @@ public final class Night {
         return Amounts.duration(spent().toNanos()) + " of " + Amounts.duration(budget.toNanos());
     }
 
-    /** What was asked for and not done, in words; empty when all was done. */
+    /** Describes the requested work that was not done; empty if there is none. */
     private String missing() {
         if (stopped) {
             return "the night was stopped after " + spentOfBudget();
@@ -265,7 +267,7 @@ public final class Night {
         return shards > 1 ? "" : matrix.untested(places, folder.runs());
     }
 
-    /** Removes what runs left in a container engine that they lost, if it answers again. */
+    /** Removes the Docker resources of runs that lost their engine, if the engine is reachable again. */
     private void sweep() {
         List<String> lost = folder.runs().stream()
                 .filter(run -> run.arguments().contains("docker") && run.verdict() == Verdict.UNKNOWN)
@@ -282,7 +284,7 @@ public final class Night {
         }
     }
 
-    /** Writes down how things stand. */
+    /** Writes the report and the shard's progress. */
     private NightReport report(NightPlan plan, EarlierNights earlier, String missing) {
         NightReport report = new NightReport(
                 folder,
@@ -301,14 +303,14 @@ public final class Night {
         return new NightPart(shard, shards, spent().toMillis(), missing);
     }
 
-    /** Ends the run that goes on early, and begins no other. */
+    /** Stops the current run early and starts no further runs. */
     public void stop() {
         stopped = true;
         shrinking.ifPresent(Shrink::stop);
         process.stop();
     }
 
-    /** Proves that this night can find a bug: a run that must be invalid, repeated when it was not. */
+    /** Verifies that the campaign can detect a bug, by retrying the canary until it is invalid. */
     private void canary() {
         PlannedRun planned = new PlannedRun("canary, ratis with read=stale", "register", List.of(), CANARY);
         long tried = folder.runs().stream().filter(NightRun::canary).count();
@@ -341,13 +343,13 @@ public final class Night {
         return run;
     }
 
-    /** Makes the run. One that broke no promise may still exceed a limit. */
+    /** Executes the run and checks the service limits, unless the run is already invalid. */
     private NightRun judged(int number, PlannedRun planned, Instant started) {
         Ended ended;
         try {
             ended = process.run(planned.arguments());
         } catch (EnvironmentException | RunStoreException e) {
-            // The disk may be full, or the machine out of memory. That ends this run, not the night.
+            // A full disk or a lack of memory ends this run, but not the campaign.
             ended = new Ended(null, String.valueOf(e.getMessage()), "", null, Duration.between(started, Instant.now()));
         }
         Path directory = ended.directory();
@@ -374,7 +376,7 @@ public final class Night {
                 directory == null || number == 0 ? Explanation.NONE : Recognition.of(RunStore.open(directory)));
     }
 
-    /** Those of the faults that were to happen and did. */
+    /** Returns the planned faults that were verified. */
     private static List<String> happened(PlannedRun planned, Path directory) {
         Set<String> proven = RunStore.open(directory).readFaults().stream()
                 .filter(FaultWindow::proven)
@@ -392,7 +394,7 @@ public final class Night {
                 && last.get(FAILURES - 1).started().plus(REST).isAfter(Instant.now());
     }
 
-    /** Makes new failures small, each once, when only the time that is kept for them is left. What they leave over goes into more runs. */
+    /** Shrinks each new kind of failure once, when only the reserved time remains. Unused time goes to more runs. */
     private void shrinkNew(NightReport report) {
         if (timeForRun(budget.dividedBy(SHARE_TO_SHRINK))) {
             return;
@@ -406,7 +408,7 @@ public final class Night {
         }
     }
 
-    /** Finds the smallest run that fails in the same way. */
+    /** Searches for the smallest run that fails in the same way. */
     private void shrink(NightRun run, Duration share) {
         if (share.compareTo(LEAST_TO_SHRINK) < 0) {
             narrator.accept("no time to shrink " + run.directory() + "; ./schism shrink does it");
@@ -438,7 +440,7 @@ public final class Night {
         return spent.compareTo(budget) > 0 ? Duration.ZERO : budget.minus(spent);
     }
 
-    /** Whether another run of the usual length fits, and so much time after it. */
+    /** Returns whether the budget covers a run of average duration plus {@code after}. */
     private boolean timeForRun(Duration after) {
         return !stopped && left().compareTo(usual().plus(after)) >= 0;
     }
@@ -453,7 +455,7 @@ public final class Night {
                         .dividedBy(runs.size());
     }
 
-    /** Writes. A full disk does not end the night: old runs make room, and it is tried again until the time is up. */
+    /** Performs a write. If the disk is full, prunes old runs and retries until the budget is spent. */
     private void withRoom(Runnable write) {
         for (boolean told = false; true; told = true) {
             try {

@@ -10,13 +10,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Which part of a night one machine has, and how much time it has spent on it. Kept in the folder of the night, so that an interrupted one keeps to its
- * budget, and a merged one knows whether a part is missing. Immutable.
+ * The progress of one shard of a campaign. Stored in the campaign's directory, so that a resumed campaign keeps to its
+ * budget and a merge detects missing shards. Immutable.
  *
- * @param part from 1
- * @param parts how many there are
- * @param spentMs how long it took so far, in milliseconds
- * @param missing what was to be done and is not, in words; empty when all is
+ * @param part the shard number, starting at 1
+ * @param parts the number of shards
+ * @param spentMs the elapsed time in milliseconds
+ * @param missing a description of the unfinished work; empty if there is none
  */
 record NightPart(int part, int parts, long spentMs, String missing) {
     private static final String FILE = "part.json";
@@ -29,7 +29,7 @@ record NightPart(int part, int parts, long spentMs, String missing) {
         night.write(FILE, Json.line(this) + "\n");
     }
 
-    /** Empty when there is none. */
+    /** Reads the progress from a campaign's directory; empty if none is stored. */
     static Optional<NightPart> read(Path night) {
         Path file = night.resolve(FILE);
         if (!Files.exists(file)) {

@@ -12,8 +12,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Which runs a night makes, in their order: what failed in earlier nights and has not passed since, then what the {@link RunChooser} chooses. Equal places and
- * earlier nights give equal plans. Used by one thread.
+ * The sequence of runs in a campaign: unresolved failures of earlier campaigns, then the choices of {@link RunChooser}.
+ * Deterministic for the same targets, day and earlier campaigns. Not thread-safe.
  */
 final class NightPlan {
     private static final int MOST_LISTED = 20;
@@ -33,7 +33,7 @@ final class NightPlan {
                 .forEach(again::add);
     }
 
-    /** The number of the run that {@link #next} gave last; 0 before. */
+    /** Returns the number of the run that {@link #next} returned last, or 0 before the first call. */
     int number() {
         return number;
     }
@@ -47,7 +47,7 @@ final class NightPlan {
         return chooser.coverage(runs);
     }
 
-    /** What would be run, in lines for people. The plan cannot be used any more then. */
+    /** Describes the targets and the first runs. Consumes the plan. */
     List<String> lines(long runs) {
         List<String> lines = new ArrayList<>();
         for (Place place : places) {
@@ -67,7 +67,7 @@ final class NightPlan {
         return lines;
     }
 
-    /** {@code kill (all, one), pause (all)}. */
+    /** Formats a target's faults, such as {@code kill (all, one), pause (all)}. */
     private static String faults(Place place) {
         return place.faults().stream()
                 .map(FaultLabel::parse)

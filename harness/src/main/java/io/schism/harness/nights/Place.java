@@ -28,16 +28,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * One version of a system in one environment, and what can be done with it there. Immutable.
+ * A campaign target: one version of a system in one environment. Immutable.
  *
- * @param name {@code etcd 3.4.23, local}
- * @param options how the command line chooses it
- * @param workloads all that it can serve, lessons left out
- * @param faults {@code family:variant} of all that can be had there
- * @param weight how many runs it gets where others get one
+ * @param name the display name, such as {@code etcd 3.4.23, local}
+ * @param options the command-line options that select the target
+ * @param workloads the supported workloads, excluding those for lessons
+ * @param faults the labels of the available fault variants
+ * @param weight the target's relative share of the runs
  */
 record Place(String name, List<String> options, List<String> workloads, List<String> faults, int weight) {
-    /** etcd serves files with flipped bits, so a run with this fault is rightly invalid and says nothing new. */
+    /** Excluded because etcd serves corrupted data, so such runs are invalid for a known reason. */
     private static final String DAMAGE = "corrupt-file:";
 
     private static final String FILE = "places.jsonl";
@@ -50,17 +50,18 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
     }
 
     /**
-     * What the matrix names, or else the systems of {@code --plugin}, or else all that this machine has. Those that are named may have nothing that can be run there.
+     * Returns the targets that the matrix names, or else the systems of {@code --plugin}, or else all systems on this
+     * machine. A named target may not be {@linkplain #usable usable}.
      *
-     * @param narrator told what is left out, and why
-     * @throws IllegalArgumentException when something that is named is wrong or cannot be had, in one line that says where it stands
+     * @param narrator receives what is skipped, and why
+     * @throws IllegalArgumentException if a named target is invalid or unavailable; the message names the line
      */
     static List<Place> of(Matrix matrix, Consumer<String> narrator) {
         return of(matrix, true, narrator);
     }
 
     /**
-     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. Such places
+     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. Such targets
      * are not probed, so they may list faults that turn out to be unavailable.
      */
     static List<Place> preview(Matrix matrix, Consumer<String> narrator) {
@@ -77,7 +78,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         return places;
     }
 
-    /** The options with which nodes check themselves; none where the place sets one of these itself. */
+    /** Returns the options that enable the system's self-checks; empty if the target already sets one of them. */
     List<String> selfChecks() {
         Map<String, String> settings = new TreeMap<>();
         Systems.all().stream()
@@ -91,7 +92,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
                 .toList();
     }
 
-    /** Whether anything can be run there. */
+    /** Returns whether the target has at least one workload and one fault. */
     boolean usable() {
         return !workloads.isEmpty() && !faults.isEmpty();
     }
@@ -118,7 +119,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         return places;
     }
 
-    /** Looks at one part after the other, so that the error names the line of the one that is wrong. */
+    /** Validates each field separately, so that an error names the right line. */
     private static void check(Entry entry, String part, MatrixFile file, boolean probe) {
         SystemType type = Systems.named(entry.system());
         new TreeMap<>(entry.set()).forEach((name, value) -> {
@@ -244,14 +245,14 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
                 entry.weight());
     }
 
-    /** Leaves them in the folder of a night, so that its coverage can be told without this machine. */
+    /** Stores the targets in the campaign's directory, so that another machine can compute the coverage. */
     static void write(List<Place> places, NightFolder night) {
         StringBuilder lines = new StringBuilder();
         places.forEach(place -> lines.append(Json.line(place)).append('\n'));
         night.write(FILE, lines.toString());
     }
 
-    /** What {@link #write} left there; nothing when the file is missing. */
+    /** Reads the targets that {@link #write} stored; empty if the file is missing. */
     static List<Place> read(Path night) {
         return JsonLines.read(night.resolve(FILE), Place.class);
     }

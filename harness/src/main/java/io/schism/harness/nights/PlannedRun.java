@@ -7,29 +7,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one run of a night is to do. Immutable.
+ * The specification of one run in a campaign. Immutable.
  *
- * @param place where
- * @param workload what clients do
- * @param faults {@code family:variant}, or the word for aimed faults
- * @param arguments the whole command line from {@code test} on, but where runs are kept
+ * @param place the name of the target
+ * @param workload the name of the workload
+ * @param faults the fault labels, or {@code targeted}
+ * @param arguments the command line starting at {@code test}, without {@code --runs}
  */
 record PlannedRun(String place, String workload, List<String> faults, List<String> arguments) {
     private static final List<String> PACE =
             List.of("--optional-faults", "--fault-interval", "2s", "--time-limit", "20s");
 
-    /** Time for each aim. */
+    /** A time limit that lets every targeted scenario run once. */
     private static final List<String> ONE_ROUND = List.of("--time-limit", "35s");
 
-    /** In one of so many runs nodes check themselves. Not in all, because nobody runs them like that. */
+    /** One run in this many enables self-checks. The others match production, where self-checks are off. */
     private static final int SELF_CHECKED = 3;
 
     private static final String RATE = "--rate";
     private static final double LOWEST_RATE = 50;
     private static final double HIGHEST_RATE = 3000;
-    /** Half of the answers come within this time while a cluster has room for more load, in milliseconds. */
+    /** The median latency in milliseconds below which the rate is raised. */
     private static final double QUICK = 20;
-    /** Half of the answers take longer than this when the load is too high, in milliseconds. */
+    /** The median latency in milliseconds above which the rate is lowered. */
     private static final double SLOW = 100;
 
     PlannedRun {
@@ -50,8 +50,8 @@ record PlannedRun(String place, String workload, List<String> faults, List<Strin
     }
 
     /**
-     * The same with as much load as the cluster can take while it still answers in time, judged by earlier runs in this place. What asks for a
-     * rate keeps it, and some workloads go as fast as they can by themselves.
+     * Returns this run with a rate adapted to the latencies of earlier runs on the same target. Runs with an explicit
+     * rate, an unthrottled workload or no faults are unchanged.
      */
     PlannedRun paced(List<NightRun> runs) {
         double rate = Systems.workload(workload).usualRate();

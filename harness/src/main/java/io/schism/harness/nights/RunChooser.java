@@ -15,42 +15,42 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Spreads workloads and faults over many runs so that every pair of them meets in some run: workload with fault, and family of faults with
- * family. Of some random choices it takes the one whose pairs have not met for the longest time, which is the greedy way of pairwise testing
- * (Cohen, Dalal, Fredman and Patton, "The AETG system", IEEE Transactions on Software Engineering 23(7), 1997). Equal places, past and seed
- * give equal runs. Used by one thread.
+ * Chooses runs that cover all pairs of a workload and a fault, and all pairs of fault families. Draws random candidates
+ * and takes the one whose pairs were covered least recently, as in greedy pairwise testing (Cohen, Dalal, Fredman and
+ * Patton, "The AETG system", IEEE Transactions on Software Engineering 23(7), 1997). Deterministic for the same
+ * targets, earlier runs and seed. Not thread-safe.
  */
 final class RunChooser {
-    /** More faults in one run cover more pairs, but say less about which of them broke it. */
+    /** Faults per run. More faults cover more pairs, but make a failure harder to attribute. */
     private static final int FAULTS = 3;
 
     private static final int DRAWS = 50;
 
-    /** One of so many runs aims its faults, where all of them are allowed and can be had. */
+    /** One run in this many uses targeted faults, if the target has all the faults that they need. */
     private static final int AIMED = 4;
 
     /**
-     * What each place begins with, with every general workload: the leader is lost again and again; all nodes are lost at once; one node after another
-     * dies and comes back, so that clients have to go on elsewhere. Of 30 servers with a planted bug, those that survived a run with random faults fell to
-     * the first two.
+     * The first fault sets for each target, run with every general workload: repeated leader loss, loss of all nodes,
+     * and restarts that force clients to fail over. Of 30 servers with a seeded bug, those that passed a run with
+     * random faults failed under the first two sets.
      */
     private static final List<List<String>> OPENING = List.of(
             List.of("partition@leader", "pause@leader"), List.of("kill@all", "power@all"), List.of("restart@one"));
 
-    /** Sends nearly all that users of a store send. */
+    /** The workload that covers most of a key-value API. */
     private static final String GENERAL = "store";
-    /** What comes nearest to it, together, where it cannot be run. */
+    /** The substitutes for targets that do not support {@link #GENERAL}. */
     private static final List<String> NEARLY_GENERAL = List.of("append", "register");
 
-    /** How much longer ago than anything else a pair met that never did. */
+    /** The age assigned to a pair that was never covered. */
     private static final long NEVER = 1_000_000;
 
     private final List<Place> places;
     private final long seed;
-    /** By pair, the number of the run in which it met last, counted from 1 over all nights. */
+    /** The number of the last run that covered each pair, counted from 1 across all campaigns. */
     private final Map<String, Long> met = new HashMap<>();
 
-    /** How many runs each place has had over all nights. */
+    /** The number of runs per target across all campaigns. */
     private final Map<String, Long> runs = new HashMap<>();
 
     private final Map<String, Long> tonight = new HashMap<>();
@@ -61,14 +61,14 @@ final class RunChooser {
         this.seed = seed;
     }
 
-    /** Counts a run as made in an earlier night. */
+    /** Records a run, such as one from an earlier campaign, as covered. */
     void remember(String place, String workload, List<String> faults) {
         made++;
         runs.merge(place, 1L, Long::sum);
         pairs(place, workload, faults).forEach(pair -> met.put(pair, made));
     }
 
-    /** The next run: in the place that had the fewest tonight, with what has not met there for the longest time. */
+    /** Returns a run of the least recently covered pairs, on the target with the fewest runs for its weight. */
     PlannedRun next() {
         Random random = new Random(seed + made * 0x9E3779B97F4A7C15L);
         Place place =
@@ -120,7 +120,7 @@ final class RunChooser {
         return (double) tonight.getOrDefault(place.name(), 0L) / place.weight();
     }
 
-    /** Some faults, each of another family. */
+    /** Draws random faults from distinct families. */
     private static List<String> draw(List<String> faults, Random random) {
         List<String> drawn = new ArrayList<>();
         for (int tries = 0; drawn.size() < FAULTS && tries < 10 * FAULTS; tries++) {
@@ -148,7 +148,7 @@ final class RunChooser {
         return pairs;
     }
 
-    /** How many of all pairs met in these runs, as a sentence. A fault that was asked for and did not happen met nothing. */
+    /** Describes how many pairs these runs covered. Only verified faults count. */
     String coverage(List<NightRun> runs) {
         Set<String> met = new HashSet<>();
         runs.forEach(run -> met.addAll(pairs(run.place(), run.workload(), run.happened())));

@@ -27,9 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Runs Schism in a process of its own, so that a run that crashes or hangs ends nothing else. One run at a time. */
+/** Runs Schism in a child process, which isolates the caller from crashes and hangs. Runs one process at a time. */
 public final class RunProcess {
-    /** A run of 20 s that has to start, to recover and to be checked takes one or two minutes on a busy machine. */
+    /** Generous, because a 20 s run takes up to two minutes on a busy machine with setup, recovery and checking. */
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private static final Duration GRACE = Duration.ofSeconds(30);
@@ -40,13 +40,13 @@ public final class RunProcess {
     private volatile @Nullable ProcessHandle running;
 
     /**
-     * How a run ended. Immutable.
+     * The outcome of a run. Immutable.
      *
-     * @param verdict its verdict, or null when it ended without one
-     * @param reason the reason of the verdict, or what went wrong
-     * @param anomaly which promise was broken, and how: {@code replay: stale-read}; empty unless invalid
-     * @param directory where the run is, or null when it has none
-     * @param took set-up and checks included
+     * @param verdict the verdict, or null if the run ended without one
+     * @param reason the reason for the verdict, or the error
+     * @param anomaly the checker and anomaly, such as {@code replay: stale-read}; empty unless invalid
+     * @param directory the run directory, or null if there is none
+     * @param took the duration, including setup and checking
      */
     public record Ended(
             @Nullable Verdict verdict,
@@ -55,13 +55,13 @@ public final class RunProcess {
             @Nullable Path directory,
             Duration took) {}
 
-    /** A run that goes on, as a command that follows a killed one has to know it. */
+    /** A started run, stored so that the next command can adopt it if this one is killed. */
     private record Begun(long pid, Instant at, List<String> command) {
         Begun {
             Objects.requireNonNull(at, "at");
         }
 
-        /** Empty when it has ended; a process that started later only has the same number. */
+        /** Returns the process, or empty if it has exited. A process that started later has only reused the PID. */
         Optional<ProcessHandle> process() {
             return ProcessHandle.of(pid)
                     .filter(process -> process.info()
@@ -72,17 +72,17 @@ public final class RunProcess {
     }
 
     /**
-     * A launcher.
+     * Creates a launcher.
      *
      * @param schism the command that starts Schism, without a subcommand
-     * @param folder where the runs are kept, in {@code runs}, and what the last of them said
+     * @param folder the directory that holds {@code runs} and the output of the last run
      */
     public RunProcess(List<String> schism, Path folder) {
         this.schism = List.copyOf(schism);
         this.folder = folder.toAbsolutePath();
     }
 
-    /** What a user types after {@code ./schism} for a run with these arguments: {@code --plugin PATH} comes first, if this command had it. */
+    /** Returns the arguments that a user would pass to {@code ./schism}, including this command's {@code --plugin}. */
     List<String> typed(List<String> arguments) {
         int with = schism.indexOf(WITH);
         List<String> words = new ArrayList<>(with < 0 ? List.of() : schism.subList(with, with + 2));
@@ -90,14 +90,14 @@ public final class RunProcess {
         return words;
     }
 
-    /** A run of an earlier night is repeated with the classes of this one. */
+    /** Drops a stored {@code --plugin}, so that a rerun uses the plugin of the current campaign. */
     private static List<String> withoutOwnClasses(List<String> arguments) {
         return arguments.subList(arguments.indexOf(WITH) == 0 ? 2 : 0, arguments.size());
     }
 
     /**
-     * Runs {@code schism} with these arguments, from {@code test} on. If a command that was killed had begun this very run, it went on by
-     * itself: then its outcome is taken, and nothing is run again. Call {@link #recorded} when the outcome cannot be lost any more.
+     * Runs {@code schism} with arguments that start at {@code test}. If a killed command had already started the same
+     * run, adopts its outcome instead. Call {@link #recorded} once the outcome is stored.
      */
     public Ended run(List<String> arguments) {
         List<String> command = new ArrayList<>(schism);
@@ -111,7 +111,7 @@ public final class RunProcess {
         }
     }
 
-    /** Forgets the last run; until then, a command that follows a killed one takes its outcome. */
+    /** Marks the last outcome as stored, so that no later command adopts it. */
     public void recorded() {
         try {
             Files.deleteIfExists(note());
@@ -134,7 +134,7 @@ public final class RunProcess {
             try {
                 AtomicFile.write(note(), Json.line(begun));
             } catch (RunStoreException e) {
-                // The run goes on. If this command is killed meanwhile, nobody takes it over.
+                // The run continues, but cannot be adopted if this command is killed.
             }
             return begun;
         } catch (IOException e) {
@@ -142,7 +142,7 @@ public final class RunProcess {
         }
     }
 
-    /** Waits for a run that another command began and did not see end. Empty when there is none, or it was another one or left no verdict. */
+    /** Awaits an orphaned run. Returns empty if there is none, or if it had other arguments or left no verdict. */
     private Optional<Ended> leftBehind(List<String> command) {
         Optional<Begun> begun = JsonLines.read(note(), Begun.class).stream().findFirst();
         if (begun.isEmpty()) {
@@ -164,7 +164,7 @@ public final class RunProcess {
                 .orElseGet(() -> new Ended(null, complaint(err()), "", null, took));
     }
 
-    /** When a run that nobody waited for ended: then it said its verdict. */
+    /** Returns when an orphaned run wrote its verdict, which is when it ended. */
     private static Instant written(Path out) {
         try {
             return Files.getLastModifiedTime(out).toInstant();
@@ -173,7 +173,7 @@ public final class RunProcess {
         }
     }
 
-    /** Whether it ended in time; if not, it is ended. */
+    /** Returns whether the process exited before the timeout, and terminates it otherwise. */
     private boolean awaited(ProcessHandle process) {
         running = process;
         boolean inTime = endsWithin(process, PATIENCE);
@@ -183,7 +183,7 @@ public final class RunProcess {
         return inTime;
     }
 
-    /** What the run says on its standard output: its verdict. */
+    /** Returns the file that receives the run's standard output, which is its verdict. */
     private Path out() {
         return folder.resolve("last-run.json");
     }
@@ -192,7 +192,7 @@ public final class RunProcess {
         return folder.resolve("last-run.log");
     }
 
-    /** There from the start of a run until its outcome is recorded. */
+    /** Returns the marker file that exists from the start of a run until its outcome is recorded. */
     private Path note() {
         return folder.resolve("running.json");
     }
@@ -210,8 +210,8 @@ public final class RunProcess {
     }
 
     /**
-     * Ends a run early; it still judges what it has. Ctrl-C in a terminal has reached it already, so it gets a signal only when it does not
-     * end by itself.
+     * Stops the current run, which still checks its partial history. Signals the process only after a grace period,
+     * because Ctrl-C in a terminal has already reached it.
      */
     public void stop() {
         ProcessHandle process = running;
@@ -236,7 +236,7 @@ public final class RunProcess {
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
-            throw new IllegalStateException(e); // it completes with the process and never fails
+            throw new IllegalStateException(e); // onExit() never completes exceptionally
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EnvironmentException("interrupted", e);
@@ -254,7 +254,7 @@ public final class RunProcess {
         }
     }
 
-    /** What the run complained of last; below it may stand the end of a node's log. */
+    /** Returns the run's last error message, which may be followed by the tail of a node's log. */
     private static String complaint(Path err) {
         try {
             return Files.readAllLines(err).stream()
@@ -268,8 +268,8 @@ public final class RunProcess {
     }
 
     /**
-     * What runs that broke the same promise have in common: the checker that convicts and the anomaly that it names first. All anomalies of
-     * transactions are one: which of them a bug shows is a matter of luck.
+     * Returns the key that groups similar failures: the first invalid checker and its first anomaly. All transaction
+     * anomalies share one key, because a bug produces one or another by chance.
      */
     public static String anomaly(Optional<CheckResult> result) {
         return result.stream()

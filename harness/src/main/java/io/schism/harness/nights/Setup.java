@@ -15,11 +15,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run that can be made again: its faults, and the options that decide what it is. Immutable.
+ * The faults, options and settings that reproduce a run. Immutable.
  *
- * @param faults in order of time
- * @param options by their names without dashes: {@code nodes}, {@code time-limit}, …
- * @param settings what {@code --set} sets
+ * @param faults the faults in chronological order
+ * @param options the options by name, without dashes, such as {@code time-limit}
+ * @param settings the values of {@code --set}
  */
 record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String, String> settings) {
     static final String NODES = "nodes";
@@ -47,7 +47,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         settings = new LinkedHashMap<>(settings);
     }
 
-    /** As the run was made, but with these faults. */
+    /** Returns the setup of a recorded run with the given faults. */
     static Setup of(RunInfo info, List<PlannedFault> faults) {
         Map<String, String> options = new LinkedHashMap<>();
         for (String name : NAMES) {
@@ -73,7 +73,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         return new Setup(faults, changed, settings);
     }
 
-    /** The same with only these settings. */
+    /** Returns a copy with the settings replaced. */
     Setup withSettings(Map<String, String> others) {
         return new Setup(faults, options, others);
     }
@@ -88,12 +88,12 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         return Integer.parseInt(Objects.requireNonNull(options.get(option), option));
     }
 
-    /** When the last fault ends. */
+    /** Returns when the last fault ends. */
     Duration end() {
         return faults.stream().map(PlannedFault::end).max(Duration::compareTo).orElse(Duration.ZERO);
     }
 
-    /** The command line from {@code test} on. */
+    /** Returns the command line, starting at {@code test}. */
     List<String> arguments(Path plan) {
         List<String> arguments = new ArrayList<>(List.of("test"));
         options.forEach((name, value) -> arguments.addAll(List.of("--" + name, value)));
@@ -102,7 +102,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         return arguments;
     }
 
-    /** The plan as {@code --plan} reads it. */
+    /** Returns the faults in the format of {@code --plan}. */
     String plan() {
         StringBuilder lines = new StringBuilder();
         for (PlannedFault fault : faults) {
@@ -120,7 +120,7 @@ record Setup(List<PlannedFault> faults, Map<String, String> options, Map<String,
         return lines.toString();
     }
 
-    /** Tells it apart from others in the record of tries. */
+    /** Returns the key of this setup in the trial log. */
     String key() {
         return options + " " + settings + " "
                 + faults.stream()

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BugReportTest {
     @ParameterizedTest
     @CsvSource({
-        // expected, exits of the guilty runs, exit of the twin, as expected
+        // expected outcome, exit codes of the attempts, exit code of the control run, as expected
         "CONVICTED, 1,     0, true",
         "CONVICTED, 0 0 1, 0, true",
         "CONVICTED, 2 1,   0, true",

@@ -125,7 +125,7 @@ class BugsCommandTest {
         }
     }
 
-    /** The shortest row, from its command to its table. */
+    /** Runs the quickest bug end to end. */
     @Test
     @Timeout(300)
     void convictsTheNaiveBankAndAcquitsItsTwin(@TempDir Path runs) {
