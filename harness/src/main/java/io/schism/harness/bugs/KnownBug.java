@@ -83,7 +83,7 @@ public record KnownBug(
 
         /** Describes the counts and the median time. */
         public String words() {
-            return convictions + " of " + runs + " runs convicted" + (convictions == 0 ? "" : ", " + seconds + " s");
+            return convictions + " of " + runs + " runs invalid" + (convictions == 0 ? "" : ", " + seconds + " s");
         }
 
         /**
@@ -159,7 +159,7 @@ public record KnownBug(
                         .orElse(etcd.isEmpty() ? "any etcd" : "etcd " + String.join(" or ", etcd))
                 + argument(healthy, "--binary")
                         .filter(version -> !program.equals(Optional.of(version)))
-                        .map(version -> ", and etcd " + version + " for the healthy twin")
+                        .map(version -> ", and etcd " + version + " for the control run")
                         .orElse("");
     }
 

@@ -48,7 +48,7 @@ final class DiskBudget {
                 }
             }
         } catch (IOException | UncheckedIOException e) {
-            narrator.accept("cannot make room in " + folder.path() + ": " + e.getMessage());
+            narrator.accept("cannot free disk space in " + folder.path() + ": " + e.getMessage());
         }
     }
 

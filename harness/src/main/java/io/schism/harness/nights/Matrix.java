@@ -110,7 +110,7 @@ record Matrix(
                 throw new WrongValue("/environment", "environment (" + environment + ") must be local, docker or ssh");
             }
             if ("ssh".equals(environment) == (hosts == null || hosts.isEmpty())) {
-                throw new WrongValue("/environment", "environment: ssh and hosts: [a, b, c] need each other");
+                throw new WrongValue("/environment", "environment: ssh and hosts: [a, b, c] must be set together");
             }
             String name = system == null ? missingSystem() : known(Aliases.resolve(Aliases.Kind.SYSTEM, system));
             return new Entry(
@@ -131,14 +131,14 @@ record Matrix(
             if (!Systems.names().contains(system)) {
                 throw new WrongValue(
                         "/system",
-                        "system (" + system + ") is not known; take one of " + String.join(", ", Systems.names()));
+                        "system (" + system + ") is unknown; choose one of " + String.join(", ", Systems.names()));
             }
             return system;
         }
 
         private static String missingSystem() {
             throw new IllegalArgumentException(
-                    "a place has no system; write system: and one of " + String.join(", ", Systems.names()));
+                    "a target has no system; write system: and one of " + String.join(", ", Systems.names()));
         }
     }
 
@@ -276,7 +276,7 @@ record Matrix(
         }
         if (!unavailable.isEmpty()) {
             parts.add(String.join("; ", unavailable)
-                    + " (not available in any place; the first lines of the output say why)");
+                    + " (not available on any target; the first lines of the output say why)");
         }
         return parts.isEmpty()
                 ? ""

@@ -57,7 +57,7 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         } catch (UnrecognizedPropertyException e) {
             throw read.wrong(
                     part(e),
-                    "'" + e.getPropertyName() + "' is not known; there may be "
+                    "'" + e.getPropertyName() + "' is not a known key; expected one of "
                             + e.getKnownPropertyIds().stream()
                                     .map(String::valueOf)
                                     .sorted()

@@ -78,7 +78,7 @@ public final class MergedNight {
         for (Path part : parts) {
             if (!MatrixFile.of(NightFolder.at(part)).asksTheSame(first)) {
                 throw new IllegalArgumentException(part + " was made with another --matrix than " + parts.get(0)
-                        + "; merge only parts of one night");
+                        + "; merge only shards of one campaign");
             }
         }
         return first;
@@ -112,7 +112,7 @@ public final class MergedNight {
                 parts.stream().anyMatch(part -> NightFolder.at(part).path().startsWith(night.path()));
         if (itself || !night.runs().stream().map(MergedNight::identity).allMatch(inParts::contains)) {
             throw new IllegalArgumentException(
-                    night.path() + " holds a night already; say with --runs where the whole night is to be kept");
+                    night.path() + " already holds a campaign; choose another destination with --runs");
         }
         try {
             DirectoryTree.remove(night.path());

@@ -221,7 +221,7 @@ public final class Night {
         NightPlan plan = plan(earlier);
         Set<Integer> done = folder.runs().stream().map(NightRun::number).collect(Collectors.toSet());
         if (!done.isEmpty()) {
-            narrator.accept("going on after " + Amounts.count(folder.runs().size(), "run") + " of this night");
+            narrator.accept("resuming after " + Amounts.count(folder.runs().size(), "run") + " of this campaign");
         }
         canary();
         NightReport report = report(plan, earlier, goesOn());
@@ -248,7 +248,7 @@ public final class Night {
 
     /** Returns the status of an unfinished campaign, which remains in the report if the process is killed. */
     private String goesOn() {
-        return "this night has not ended: " + spentOfBudget() + " are over";
+        return "this campaign has not finished: " + spentOfBudget() + " elapsed";
     }
 
     private String spentOfBudget() {
@@ -258,10 +258,10 @@ public final class Night {
     /** Describes the requested work that was not done; empty if there is none. */
     private String missing() {
         if (stopped) {
-            return "the night was stopped after " + spentOfBudget();
+            return "the campaign was stopped after " + spentOfBudget();
         }
         if (made == 0) {
-            return "this command tested nothing: " + spentOfBudget() + " are over, and a run takes about "
+            return "this command tested nothing: " + spentOfBudget() + " elapsed, and a run takes about "
                     + Amounts.duration(usual().toNanos()) + "; give a longer --budget";
         }
         return shards > 1 ? "" : matrix.untested(places, folder.runs());
@@ -466,7 +466,7 @@ public final class Night {
                     throw e;
                 }
                 if (!told) {
-                    narrator.accept(e.getMessage() + "; making room, and trying again until it works");
+                    narrator.accept(e.getMessage() + "; freeing disk space and retrying");
                 }
                 disk.make();
                 pause(SECOND.multipliedBy(5));

@@ -1,5 +1,6 @@
 package io.schism.harness.nights;
 
+import io.schism.checkers.Amounts;
 import io.schism.nemesis.schedule.FaultLabel;
 import io.schism.results.night.EarlierNights;
 import io.schism.results.night.NightRun;
@@ -56,7 +57,7 @@ final class NightPlan {
             lines.add("  faults     " + faults(place));
         }
         lines.add("");
-        lines.add("There is time for about " + runs + " runs"
+        lines.add("The budget allows about " + Amounts.count(runs, "run")
                 + (runs > MOST_LISTED ? "; the first " + MOST_LISTED + " of them:" : runs > 0 ? ":" : "."));
         for (int i = 0; i < Math.min(runs, MOST_LISTED); i++) {
             PlannedRun planned = next();

@@ -74,7 +74,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         places.stream()
                 .filter(place -> !place.usable())
                 .forEach(place -> narrator.accept("left out " + place.name + ": none of the "
-                        + (place.workloads.isEmpty() ? "workloads" : "faults") + " asked for works there"));
+                        + (place.workloads.isEmpty() ? "workloads" : "faults") + " in the matrix is supported"));
         return places;
     }
 
@@ -112,7 +112,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
             }
             if (places.stream().anyMatch(other -> other.name.equals(place.name))) {
                 throw matrix.file()
-                        .wrong(part, "there are two places " + place.name + "; to give one more runs, write weight: 2");
+                        .wrong(part, "duplicate target " + place.name + "; to give one more runs, write weight: 2");
             }
             places.add(place);
         }

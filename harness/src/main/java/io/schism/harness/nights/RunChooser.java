@@ -158,7 +158,7 @@ final class RunChooser {
                     place.faults().stream().map(RunChooser::family).distinct().count();
             all += (long) place.faults().size() * place.workloads().size() + families * (families - 1) / 2;
         }
-        return "Of " + Amounts.count(all) + " pairs (a workload with a fault, or two kinds of faults, in each place) "
-                + Amounts.count(met.size()) + " met tonight.";
+        return "Of " + Amounts.count(all) + " pairs (a workload with a fault, or two fault families, per target), "
+                + Amounts.count(met.size()) + " were covered.";
     }
 }

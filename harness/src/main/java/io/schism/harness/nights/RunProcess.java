@@ -261,9 +261,9 @@ public final class RunProcess {
                     .filter(line -> line.startsWith("schism: "))
                     .reduce((first, last) -> last)
                     .map(line -> line.substring("schism: ".length()))
-                    .orElse("the run ended without a verdict and without a word");
+                    .orElse("the run ended without a verdict or an error message");
         } catch (IOException e) {
-            return "the run ended without a verdict, and what it said cannot be read: " + e.getMessage();
+            return "the run ended without a verdict, and its log cannot be read: " + e.getMessage();
         }
     }
 

@@ -33,8 +33,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the smallest run that still fails as a given one did: fewer nodes, fewer faults, less time, fewer clients. Runs are chancy, so each step is
- * repeated until it is clear. Call {@link #run} once; {@link #stop} from any thread. Started again, it goes on with what it has tried.
+ * Searches for the smallest run that reproduces a failure, by reducing nodes, faults, duration and clients. Runs are
+ * nondeterministic, so each candidate is repeated until {@link FailureCheck} decides. A new search of the same run
+ * resumes from the logged trials.
+ *
+ * <p>Call {@link #run} once. {@link #stop} is thread-safe.
  */
 public final class Shrink {
     private static final String FOLDER = "shrunk";
@@ -42,11 +45,11 @@ public final class Shrink {
 
     private static final String UNFINISHED =
             "\nThe search did not come to its end, so a smaller run may do. ./schism shrink continues it.\n";
-    /** How often the run is repeated before anything is taken from it. */
+    /** The maximum number of trials that estimate the initial failure rate. */
     private static final int FIRST = 6;
-    /** How often it is tried with only the faults that were in force at the contradiction. */
+    /** The maximum number of trials with only the faults that were active during the violation. */
     private static final int AT_ONCE = 3;
-    /** What a fault did may show only when it is over. */
+    /** How long after healing a fault still counts as active, because its effect may show late. */
     private static final Duration AFTERMATH = Duration.ofSeconds(1);
 
     private static final int FEW_NODES = 3;
@@ -60,7 +63,7 @@ public final class Shrink {
     private final RunProcess process;
     private final FailureCheck check;
     private final Setup first;
-    /** The same with only the faults that were in force at the contradiction. */
+    /** The original setup with only the faults that were active during the violation. */
     private final Setup likeliest;
 
     private final String anomaly;
@@ -68,23 +71,23 @@ public final class Shrink {
     private volatile boolean stopped;
     private boolean interrupted;
     private Setup smallest;
-    /** With as few nodes as will do, before any fault was taken away. */
+    /** The setup after reducing the nodes, but before delta debugging removes faults. */
     private Setup allFaults;
 
     private double rate;
 
-    /** Thrown when the time is up; what was found until then counts. */
+    /** Ends the search when the budget is spent. The smallest setup so far is the result. */
     private static final class TimeUpException extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
 
     /**
-     * Looks at the run.
+     * Prepares to shrink a run.
      *
      * @param schism the command that starts Schism, without a subcommand
      * @param run an invalid run
-     * @param narrator told a line for each step
-     * @throws IllegalArgumentException when it is not invalid, in one line
+     * @param narrator receives a progress line for each step
+     * @throws IllegalArgumentException if the run is not invalid
      */
     public Shrink(List<String> schism, RunDirectory run, Duration budget, Consumer<String> narrator) {
         Optional<CheckResult> verdict = run.readVerdict();
@@ -112,7 +115,7 @@ public final class Shrink {
         this.check = new FailureCheck(folder.resolve("tries.jsonl"));
     }
 
-    /** The planned faults that really happened. */
+    /** Returns the planned faults that were verified. */
     private static List<PlannedFault> happened(RunDirectory run) {
         Set<Long> proved = new HashSet<>();
         run.readFaults().stream()
@@ -123,7 +126,7 @@ public final class Shrink {
                 .toList();
     }
 
-    /** Those that were in force at any time between the first and the last call of the contradiction, or just before; all when nobody knows. */
+    /** Returns the faults that were active during or just before the violation, or all faults if none was. */
     private static List<PlannedFault> atContradiction(RunDirectory run, CheckResult verdict, List<PlannedFault> all) {
         LongSummaryStatistics times = evidence(verdict)
                 .flatMap(shown -> shown.operations().stream())
@@ -141,7 +144,7 @@ public final class Shrink {
         return likely.isEmpty() ? all : likely;
     }
 
-    /** The evidence of the first checker that convicts. */
+    /** Returns the first evidence of the first invalid checker. */
     private static Stream<Evidence> evidence(CheckResult result) {
         return Stream.concat(
                         result.evidence().stream(),
@@ -152,13 +155,14 @@ public final class Shrink {
     }
 
     /**
-     * Shrinks until nothing more can be taken away or the time is up, and writes the plan and the steps.
+     * Shrinks until nothing more can be removed or the budget is spent, then writes the plan and the steps.
      *
-     * @return the steps in words; empty when the run did not fail again
+     * @return the steps to reproduce the failure; empty if it was not reproduced
      */
     public Optional<String> run() {
         narrator.accept("looking for the smallest run that still fails with " + anomaly + ", from "
-                + first.faults().size() + " faults on " + first.number(Setup.NODES) + " nodes");
+                + Amounts.count(first.faults().size(), "fault") + " on "
+                + Amounts.count(first.number(Setup.NODES), "node"));
         boolean complete = false;
         try {
             Setup begin = likeliestFails() ? likeliest : first;
@@ -175,7 +179,7 @@ public final class Shrink {
             }
         } catch (TimeUpException e) {
             interrupted = true;
-            narrator.accept((stopped ? "stopped" : "the time is up") + "; the same command goes on from here");
+            narrator.accept((stopped ? "stopped" : "the time is up") + "; run the same command to resume");
         }
         boolean failedAgain = check.count(smallest).failed() > 0;
         AtomicFile.write(folder.resolve("plan.jsonl"), smallest.plan());
@@ -185,13 +189,13 @@ public final class Shrink {
                         ? "The time ran out before the run failed again. ./schism shrink continues the search.\n"
                         : "Repeated with the same plan, it did not fail again: " + check.odds(first) + ".\n";
         if (!stopped) {
-            // Without this file a night knows that there is more to do.
+            // A campaign treats a run without this file as not yet shrunk.
             AtomicFile.write(folder.resolve(STEPS), steps);
         }
         return failedAgain ? Optional.of(steps) : Optional.empty();
     }
 
-    /** Whether the search was stopped before its end, so that its result is only the smallest run so far. */
+    /** Returns whether {@link #stop} was called, in which case the result may not be minimal. */
     public boolean stopped() {
         return stopped;
     }
@@ -201,13 +205,15 @@ public final class Shrink {
         return interrupted;
     }
 
-    /** Whether the run still fails with only the faults that were in force at the contradiction, which mostly leaves out most of them at once. */
+    /**
+     * Returns whether the faults active during the violation reproduce it, which usually removes most faults at once.
+     */
     private boolean likeliestFails() {
         int left = first.faults().size() - likeliest.faults().size();
         if (left == 0) {
             return false;
         }
-        narrator.accept("first with only what was in force at the contradiction: " + faults(likeliest.faults()));
+        narrator.accept("trying only the faults active during the violation: " + faults(likeliest.faults()));
         for (int i = 0; i < AT_ONCE; i++) {
             if (check.once(likeliest, () -> fails(likeliest))) {
                 narrator.accept("enough:     the other " + Amounts.count(left, "fault") + " can be left out");
@@ -218,13 +224,13 @@ public final class Shrink {
         return false;
     }
 
-    /** Takes away what can be. If a run breaks off, the search ends, and what was found until then counts. Returns whether it came to its end. */
+    /** Reduces the setup. Returns false if a harness error ended the search early; the result so far is kept. */
     private boolean reduce() {
         try {
             int nodes = first.number(Setup.NODES);
             int clients = first.number(Setup.CONCURRENCY);
             if (nodes > FEW_NODES && first.resizable()) {
-                // As many clients a node as before: workloads want a multiple of the nodes.
+                // Keep the clients per node constant, because workloads need a multiple of the node count.
                 take(
                         smallest.with(Setup.NODES, Integer.toString(FEW_NODES))
                                 .with(Setup.CONCURRENCY, Integer.toString(Math.max(1, clients / nodes) * FEW_NODES)),
@@ -251,7 +257,7 @@ public final class Shrink {
         }
     }
 
-    /** What delta debugging only inferred is measured, so that the steps can say what each fault contributes. */
+    /** Tests the removal of each remaining fault, so that the steps report measured rather than inferred effects. */
     private void tryWithoutEach() {
         for (PlannedFault fault : smallest.faults()) {
             List<PlannedFault> others = without(fault);
@@ -268,7 +274,7 @@ public final class Shrink {
                 .toList();
     }
 
-    /** Halves the time for which a fault is held, as long as that will do. */
+    /** Halves the duration of a fault for as long as the failure still reproduces. */
     private void shorten(PlannedFault fault) {
         PlannedFault shorter = fault.held(fault.hold().dividedBy(2));
         if (shorter.hold().compareTo(SHORT_HOLD) >= 0) {
@@ -282,55 +288,56 @@ public final class Shrink {
     }
 
     /**
-     * The smallest run as a row of the ledger of known bugs, with a twin that differs only in settings and must pass. Call it after {@link #run}.
+     * Formats the smallest run as a known bug, after checking that a control run with other settings passes. Call this
+     * after {@link #run}.
      *
-     * @param healthy the twin's settings; empty for none, which are the system's defaults
-     * @return the row and where its plan belongs; or why there is none, as the twin failed too or the time was up
+     * @param healthy the settings of the control run; empty for the system's defaults
+     * @return the entry and the path of its plan, or the reason why there is no entry
      */
     public String asBug(String name, Map<String, String> healthy) {
         Setup twin = smallest.withSettings(healthy);
         if (twin.settings().equals(smallest.settings())) {
-            return "No row: the run has no settings that differ from the twin's. Say with --control KEY=VALUE what makes it pass.";
+            return "No row: the run has no settings that differ from the control run's. Use --control KEY=VALUE to name a setting that makes it pass.";
         }
         try {
-            // So many runs pass by chance in 5 % of cases if the twin fails as often.
+            // If the control failed equally often, this many runs would all pass with a probability of at most 5%.
             long enough =
                     Math.round(Math.ceil(Math.log(FailureCheck.WRONGLY_ACCEPTED) / Math.log(1 - check.rate(smallest))));
             for (long i = 0; i < enough; i++) {
-                // A twin whose runs cannot be decided is not healthy either.
+                // An unknown verdict does not count as a pass.
                 if (check.once(twin, () -> attempt(twin).verdict() != Verdict.VALID)) {
                     return "No row: with " + (healthy.isEmpty() ? "default settings" : settings(healthy))
-                            + " it does not pass. Say with --control KEY=VALUE what makes it pass.";
+                            + " it does not pass. Use --control KEY=VALUE to name a setting that makes it pass.";
                 }
             }
         } catch (TimeUpException e) {
-            return "No row: the time was up before the healthy twin had passed often enough. Start it again with more --budget.";
+            return "No row: the budget ran out before the control run had passed often enough. Retry with a longer --budget.";
         }
         AtomicFile.write(folder.resolve(name + ".jsonl"), smallest.plan());
-        return "The twin passed in " + check.count(twin).runs() + " runs. For BugLedger, with "
-                + folder.resolve(name + ".jsonl") + " beside its other plans:\n\n"
+        return "The control passed in " + check.count(twin).runs() + " runs. Add this entry to the known bugs, with "
+                + folder.resolve(name + ".jsonl") + " as a built-in plan:\n\n"
                 + new LedgerRow(name, smallest, twin, check.count(smallest)).java();
     }
 
-    /** Ends the run that goes on, and the search with it. */
+    /** Stops the current run and the search. */
     public void stop() {
         stopped = true;
         process.stop();
     }
 
-    /** Takes the smaller setup if it still fails. */
+    /** Adopts the smaller setup if it still reproduces the failure. */
     private boolean take(Setup smaller, String words) {
         boolean fails = check.stillFails(smaller, rate, () -> fails(smaller));
         narrator.accept((fails ? "enough:     " : "not enough: ") + words + ", fails in " + check.odds(smaller));
         if (fails) {
             smallest = smaller;
-            // It may fail more often without what was taken away; then the next steps need fewer runs.
+            // A smaller setup may fail more often, which lets the following steps decide with fewer runs.
             rate = Math.max(rate, check.surely(smaller));
         }
         return fails;
     }
 
-    /** One run; whether it broke the same promise in the same way. */
+    /** Runs the setup once and returns whether it produced the same anomaly. */
     private boolean fails(Setup setup) {
         return attempt(setup).anomaly().equals(anomaly);
     }
@@ -362,7 +369,7 @@ public final class Shrink {
                                 .toList());
     }
 
-    /** What a person has to do, one line for each step, and what each fault contributes. */
+    /** Returns the steps to reproduce the failure, with the contribution of each fault. */
     private String steps() {
         FaultCatalog catalog = FaultCatalog.standard();
         List<String> steps = new ArrayList<>();
@@ -390,14 +397,14 @@ public final class Shrink {
         return text.append("\nThis fails in " + check.odds(smallest) + "; the bounds hold with 95 % confidence. ")
                 .append(String.format(
                         Locale.ROOT,
-                        "A step was left out only after repeated runs; each may be wrong with %.0f %%.%n%n",
+                        "A step was left out only after repeated runs; each such decision has an error probability of %.0f %%.%n%n",
                         100 * FailureCheck.WRONGLY_ACCEPTED))
                 .append("```\n./schism "
                         + CommandLine.of(process.typed(smallest.arguments(folder.resolve("plan.jsonl")))) + "\n```\n")
                 .toString();
     }
 
-    /** Figures of the same faults but one, as they were before the rest became smaller. */
+    /** Describes the failure rate without this fault, as measured before durations and clients were reduced. */
     private String oddsWithout(PlannedFault fault) {
         List<PlannedFault> others = allFaults.faults().stream()
                 .filter(other -> other.id() != fault.id()

@@ -50,9 +50,9 @@ class BugReportTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0,       0 of 1 runs convicted",
-        "1,       '1 of 1 runs convicted, 10 s'",
-        "0 1 1 1, '3 of 4 runs convicted, 30 s'",
+        "0,       0 of 1 runs invalid",
+        "1,       '1 of 1 runs invalid, 10 s'",
+        "0 1 1 1, '3 of 4 runs invalid, 30 s'",
     })
     void givesTheMedianOfTheConvictedRuns(String guilty, String figures) {
         assertThat(report(Expected.CONVICTED, guilty, 0).measured().words()).isEqualTo(figures);

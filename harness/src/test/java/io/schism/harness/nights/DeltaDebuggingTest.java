@@ -45,7 +45,7 @@ class DeltaDebuggingTest {
         assertThat(DeltaDebugging.of(TWELVE, some -> true)).isEmpty();
     }
 
-    /** Chancy runs: two of twelve faults matter, and then the run fails only so often. */
+    /** Two of twelve faults are needed, and even with both the run fails only at the given rate. */
     @ParameterizedTest
     @ValueSource(doubles = {0.9, 0.6})
     void findsThemThoughRunsAreChancy(double rate) {

@@ -48,14 +48,14 @@ class MatrixTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            targets:\\n  - system: ratis\\n    sett: {a: b} | 3: 'sett' is not known; there may be environment, hosts, set, system, version, weight
+            targets:\\n  - system: ratis\\n    sett: {a: b} | 3: 'sett' is not a known key; expected one of environment, hosts, set, system, version, weight
             faults: [kil]                              | 1: fault (kil) is not known
             faults:\\n  - kill\\n  - pause\\n  - kil    | 4: fault (kil) is not known
-            targets:\\n  - version: 3                   | 2: a place has no system
+            targets:\\n  - version: 3                   | 2: a target has no system
             targets:\\n  - system: ectd\\nfaults: [kill] | 2: system (ectd) is not known
             workloads:\\n  - storr\\nfaults: [kill]    | 2: workload (storr) is not known
             targets: [{system: ratis, environment: x}]   | 1: environment (x) must be local, docker or ssh
-            targets: [{system: ratis, environment: ssh}] | 1: environment: ssh and hosts: [a, b, c] need each other
+            targets: [{system: ratis, environment: ssh}] | 1: environment: ssh and hosts: [a, b, c] must be set together
             targets:\\n  - system: ratis\\n    weight: 0  | 3: weight (0) must be at least 1
             targets:\\n  - system: ratis\\n    weight: two | 3: weight must be a whole number
             targets: [ratis]                             | 1: targets are written as
@@ -75,13 +75,13 @@ class MatrixTest {
                 .hasMessageContaining("nightly.yaml, line " + words);
     }
 
-    /** These can only be told when the place is looked at. */
+    /** These errors are detected only when the target is probed. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             targets:\\n  - system: ratis\\n    version: "9.9" | 3: ratis 9.9 is not available; Schism bundles only Apache Ratis 3.3.0
             targets:\\n  - system: ratis\\n    set:\\n      read: default\\n      raed: logged | 5: --set raed is not a setting
             targets:\\n  - system: ratis\\n    set:\\n      read: fast | 4: --set read=fast is not allowed
-            targets:\\n  - system: ratis\\n  - system: ratis | 3: there are two places ratis 3.3.0, local
+            targets:\\n  - system: ratis\\n  - system: ratis | 3: duplicate target ratis 3.3.0, local
             """)
     void saysWhichPlaceIsWrong(String text, String words) throws IOException {
         Matrix matrix = read(text.replace("\\n", "\n"));

@@ -70,12 +70,12 @@ class MergedNightTest {
         Path one = part("one", Verdict.INVALID, run(1, "", Verdict.VALID));
         Path two = part("two", Verdict.INVALID, run(2, "", Verdict.VALID));
         new NightPart(1, 2, 0, "").write(NightFolder.at(one));
-        new NightPart(2, 2, 0, "the night was stopped").write(NightFolder.at(two));
+        new NightPart(2, 2, 0, "the campaign was stopped").write(NightFolder.at(two));
 
         NightReport report = MergedNight.of(List.of(one, two), whole());
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).startsWith("part 2: the night was stopped");
+        assertThat(report.reason()).startsWith("part 2: the campaign was stopped");
     }
 
     @Test
@@ -115,9 +115,10 @@ class MergedNightTest {
 
         assertThat(MergedNight.of(List.of(one, two), whole()).verdict()).isEqualTo(Verdict.VALID);
         assertThat(whole().runs()).hasSize(4);
-        assertThatThrownBy(() -> MergedNight.of(List.of(one), whole())).hasMessageContaining("holds a night already");
+        assertThatThrownBy(() -> MergedNight.of(List.of(one), whole()))
+                .hasMessageContaining("already holds a campaign");
         assertThatThrownBy(() -> MergedNight.of(List.of(one), NightFolder.at(one)))
-                .hasMessageContaining("holds a night already");
+                .hasMessageContaining("already holds a campaign");
         assertThat(NightFolder.at(one).runs()).hasSize(2);
     }
 

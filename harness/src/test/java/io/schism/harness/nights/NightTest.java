@@ -31,13 +31,13 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nights with a program in place of Schism that says what the test wants. */
+/** Runs campaigns against a shell script that stands in for Schism and returns scripted verdicts. */
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
 class NightTest {
     private static final String RUN = """
             #!/bin/sh
-            # Schism's part: makes a run directory and says its verdict.
+            # Creates a run directory and prints its verdict, as Schism does.
             for last; do :; done
             run="$last/store/$$"; mkdir -p "$run"; echo '{}' > "$run/run.json"
             for fault in $(echo "$*" | sed 's/.*--faults //; s/ .*//; s/,/ /g'); do
@@ -83,8 +83,10 @@ class NightTest {
         NightReport stopped = night(RUN.formatted("valid", "invalid"), 3, 1, 1);
 
         assertThat(stopped.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(stopped.reason()).startsWith("the night was stopped after ").contains("no failures in 2 runs");
-        assertThat(folder().path().resolve("junit.xml")).content().contains("errors=\"1\"", "the night was stopped");
+        assertThat(stopped.reason())
+                .startsWith("the campaign was stopped after ")
+                .contains("no failures in 2 runs");
+        assertThat(folder().path().resolve("junit.xml")).content().contains("errors=\"1\"", "the campaign was stopped");
         assertThat(folder().path().resolve("metrics.prom")).content().contains("schism_night_verdict 2\n");
 
         assertThat(wholeNight(RUN.formatted("valid", "invalid"), BUDGET.multipliedBy(2))
@@ -97,7 +99,7 @@ class NightTest {
         NightReport report = night(RUN.formatted("invalid", "invalid"), 3, 1, 1);
 
         assertThat(report.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report.reason()).contains("1 kind of failure in 2 runs", "the night was stopped");
+        assertThat(report.reason()).contains("1 kind of failure in 2 runs", "the campaign was stopped");
     }
 
     @Test
@@ -110,7 +112,7 @@ class NightTest {
             }
         });
 
-        assertThat(page.get()).contains("unknown", "this night has not ended");
+        assertThat(page.get()).contains("unknown", "this campaign has not finished");
     }
 
     @Test
@@ -191,7 +193,7 @@ class NightTest {
         NightReport report = wholeNight(RUN.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains("the file names it: packet:loss (not available in any place");
+        assertThat(report.reason()).contains("the file names it: packet:loss (not available on any target");
         assertThat(lines).anyMatch(line -> line.startsWith("left out packet:loss on ratis 3.3.0, local: "));
     }
 
@@ -237,7 +239,7 @@ class NightTest {
 
     @Test
     void takesOverTheRunThatAKilledNightLeft() throws IOException {
-        // Given a night that was killed after its third run had begun; that run ended by itself and found a bug
+        // Given a campaign that was killed after its third run had begun; that run ended by itself and found a bug
         night(RUN.formatted("valid", "invalid"), 3, 1, 1);
         List<String> lines = Files.readAllLines(folder().path().resolve("night.jsonl"));
         NightRun third = folder().runs().get(2);
@@ -289,12 +291,12 @@ class NightTest {
 
         assertThatThrownBy(() -> night(RUN.formatted("valid", "invalid"), 3, 1, 1))
                 .hasMessageContaining("nothing can be tested");
-        assertThat(lines).singleElement().asString().contains("none of the workloads asked for works there");
+        assertThat(lines).singleElement().asString().contains("none of the workloads in the matrix is supported");
     }
 
     @Test
     void whatShrinkingLeavesOverGoesIntoMoreRuns() throws IOException {
-        // Given an hour of which ten minutes are left, and a new failure that cannot be made small
+        // Given an hour of which ten minutes are left, and a new failure that cannot be shrunk
         folder().write("nightly.yaml", Files.readString(matrix));
         for (int number = 1; number <= 10; number++) {
             folder().add(new NightRun(
@@ -322,7 +324,7 @@ class NightTest {
 
     @Test
     void aFullDiskNeitherEndsTheNightNorLosesARun() throws Exception {
-        // Given a disk with room for five runs, which somebody else fills during the third
+        // Given a disk with room for five runs, which another process fills during the third
         Path disk = Files.createDirectories(runs.resolve("night"));
         assumeTrue(
                 succeeds("mount", "-t", "tmpfs", "-o", "size=6m", "tmpfs", disk.toString()),
@@ -351,7 +353,7 @@ class NightTest {
                 == 0;
     }
 
-    /** What the somebody who filled the disk does at last. */
+    /** Frees the disk space that another process took. */
     private void removeFiller() {
         try {
             Files.deleteIfExists(folder().path().resolve("filler"));
@@ -372,7 +374,7 @@ class NightTest {
         }
     }
 
-    /** A night that lasts as long as it may, by a clock on which every run takes twenty minutes. */
+    /** Runs a campaign to the end of its budget, with a fake clock on which every run takes twenty minutes. */
     private NightReport wholeNight(String program, Duration budget) throws IOException {
         Path file = Files.writeString(runs.resolve("schism"), program);
         return new Night(
@@ -393,7 +395,7 @@ class NightTest {
                 .run();
     }
 
-    /** A night that is stopped after so many runs, canaries included. */
+    /** Runs a campaign and stops it after the given number of runs, including canaries. */
     private NightReport night(String program, int runs, int shard, int shards) throws IOException {
         return night(program, runs, shard, shards, line -> {});
     }
@@ -414,7 +416,7 @@ class NightTest {
                 line -> {
                     lines.add(line);
                     listener.accept(line);
-                    if (line.contains("making room")) {
+                    if (line.contains("freeing disk space")) {
                         removeFiller();
                     }
                     if (line.endsWith("min left)") && made.incrementAndGet() == runs) {

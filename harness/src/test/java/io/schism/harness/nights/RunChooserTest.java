@@ -21,7 +21,7 @@ class RunChooserTest {
     void everyWorkloadMeetsEveryFaultWithFewRuns() {
         RunChooser dealer = dealer();
         Set<String> met = new HashSet<>();
-        // 120 pairs, three in each run: 40 runs would do if nothing met twice.
+        // 120 pairs, three in each run: at least 40 runs are needed.
         for (int i = 0; i < 80; i++) {
             PlannedRun trial = dealer.next();
             trial.faults().forEach(fault -> met.add(trial.workload() + fault));

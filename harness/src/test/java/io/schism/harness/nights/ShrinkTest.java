@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A search with a program in place of Schism, which fails whenever the plan has a partition and reads are weak. */
+/** Shrinks against a fake Schism that fails whenever the plan has a partition and reads are weak. */
 @Timeout(300)
 @DisabledOnOs(OS.WINDOWS)
 class ShrinkTest {
@@ -104,7 +104,7 @@ class ShrinkTest {
 
         assertThat(lines.get(1))
                 .isEqualTo(
-                        "first with only what was in force at the contradiction: partition@one at 4.0 s, kill@one at 5.0 s");
+                        "trying only the faults active during the violation: partition@one at 4.0 s, kill@one at 5.0 s");
         assertThat(lines.get(2)).isEqualTo("enough:     the other 4 faults can be left out");
     }
 
@@ -164,7 +164,7 @@ class ShrinkTest {
                 List.of("sh", folder.resolve("schism").toString()), RunStore.open(run), Duration.ZERO, lines::add);
 
         assertThat(shrink.run()).isEmpty();
-        assertThat(lines).contains("the time is up; the same command goes on from here");
+        assertThat(lines).contains("the time is up; run the same command to resume");
         assertThat(run.resolve("shrunk/steps.md")).content().startsWith("The time ran out");
     }
 }
