@@ -174,7 +174,7 @@ public final class Recognition {
                         == part.evidence().size();
     }
 
-    /** A linearizability check stops at the first violation, so it is repeated without the reads that the bug affects. */
+    /** Rechecks the history without the affected reads, because a linearizability check stops at one violation. */
     private Optional<String> missingInLinearizability(Symptom symptom, CheckResult part) {
         Optional<String> missing = symptom == Symptom.LOCAL_READ ? Optional.empty() : missingInEach(symptom, part);
         if (missing.isPresent()) {

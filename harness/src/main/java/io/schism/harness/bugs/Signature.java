@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What identifies a known bug in a failed run. Immutable.
+ * The conditions that identify a known bug in a failed run. Immutable.
  *
  * @param symptom what every violation of the run must show
  * @param system the name of the affected system

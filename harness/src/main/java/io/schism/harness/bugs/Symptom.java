@@ -19,16 +19,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a known bug shows in a run. A violation {@linkplain #resembles resembles} the bug if it has the same general
- * cause. Other bugs share that cause, so each symptom also demands the {@linkplain #missingEvidence evidence} of its own
- * mechanism. Symptoms read the history, faults, roles and evidence details, never the text of a message.
+ * The way a known bug appears in a run. A violation {@linkplain #resembles resembles} the bug if it has the same
+ * general cause. Other bugs share that cause, so each symptom also requires the {@linkplain #missingEvidence evidence}
+ * of its own mechanism. Symptoms read the history, faults, roles and evidence details, never the text of a message.
  */
 enum Symptom {
     /** A node serves a read from its local state, because the settings ask for that. */
     LOCAL_READ(Rule.OWN_COPY),
     /** A leader that has been replaced serves a read. */
     STALE_LEADER_READ(Rule.DEPOSED_LEADER),
-    /** The same, released by heartbeat responses that arrived late. */
+    /** A stale leader serves a read after delayed heartbeat responses confirm its leadership. */
     LATE_READ_INDEX(Rule.DEPOSED_LEADER),
     /** A client acts as the holder of a lock after its lease has expired. */
     EXPIRED_LOCK(Rule.LOST_LOCK),
@@ -36,9 +36,9 @@ enum Symptom {
     UNSYNCED_WRITE(Rule.POWER_LOSS),
     /** A leader that was paused or waited for its disk revokes leases that its successor renewed. */
     STALLED_LEADER_REVOKES(Rule.LEASES_AFTER_PAUSE),
-    /** The same, but only after a pause. */
+    /** A leader that was paused revokes leases that its successor renewed. */
     PAUSED_LEADER_REVOKES(Rule.LEASES_AFTER_PAUSE),
-    /** The same after a partition. */
+    /** A leader that was partitioned revokes leases that its successor renewed. */
     PARTITIONED_LEADER_REVOKES(Rule.LEASES_AFTER_PARTITION),
     /** The first events of a new watch have no prev_kv. */
     FIRST_EVENTS_LACK_PREV_KV(null);
@@ -46,10 +46,10 @@ enum Symptom {
     /** No lock workload uses a shorter lease. */
     private static final long LOCK_TTL = TimeUnit.SECONDS.toNanos(2);
 
-    /** How long after a write a healthy follower may still lack it. */
+    /** The maximum replication lag of a healthy follower. */
     private static final long REPLICATION_LAG = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** How long after an election a lease that ends may be the new leader's fault. */
+    /** The period after an election in which an ended lease may be the new leader's fault. */
     private static final long TAKEOVER = TimeUnit.SECONDS.toNanos(2);
 
     /** The race that drops prev_kv hits about one watch in thousands, so more cases in a run have another cause. */

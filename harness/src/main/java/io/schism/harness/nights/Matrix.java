@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * | * The test matrix of a campaign, read from {@code nightly.yaml}. An omitted list selects everything. Immutable.
+ * The test matrix of a campaign, read from {@code nightly.yaml}. An omitted list selects everything. Immutable.
  *
  * <pre>{@code
  * targets:
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * accept: [ratis-linearizable-reads]
  * }</pre>
  *
- * | * @param places the targets; empty for all on this machine
+ * @param places the targets; empty for all on this machine
  * @param workloads the workload names; empty for all
  * @param faults the fault families or variants; empty for all
  * @param limits the service limits that every run must meet
@@ -249,7 +249,7 @@ record Matrix(
         return new Matrix(places, workloads, faults, limits, accept, from);
     }
 
-    /** Describes the targets, workloads and faults that the file names and no run has tested; empty if there are none. */
+    /** Describes the named targets, workloads and faults that no run has tested; empty if there are none. */
     String untested(List<Place> all, List<NightRun> runs) {
         List<String> missing = new ArrayList<>();
         if (!places.isEmpty()) {

@@ -157,7 +157,7 @@ public final class Night {
         this.narrator = narrator;
         this.process = new RunProcess(schism, this.folder.path());
         Duration recorded = this.folder.runs().stream().map(NightRun::took).reduce(Duration.ZERO, Duration::plus);
-        // A night that was killed could not write down its last minutes.
+        // A killed campaign may not have stored its latest elapsed time.
         this.spentBefore = NightPart.read(this.folder.path())
                 .map(NightPart::spent)
                 .filter(spent -> spent.compareTo(recorded) > 0)

@@ -61,8 +61,8 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
     }
 
     /**
-     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. Such targets
-     * are not probed, so they may list faults that turn out to be unavailable.
+     * Like {@link #of(Matrix, Consumer)}, but executes no program and contacts no host that the matrix names. Such
+     * targets are not probed, so they may list faults that turn out to be unavailable.
      */
     static List<Place> preview(Matrix matrix, Consumer<String> narrator) {
         return of(matrix, false, narrator);

@@ -23,7 +23,7 @@ final class FoundBugsTest {
     private static final Path REPRODUCTIONS = Path.of("../docs/found/ratis");
     /** Elections are a matter of chance, and on a busy machine the old leader may step down too early. */
     private static final int ATTEMPTS = 3;
-    /** What Maven says when it cannot fetch something. */
+    /** Maven's error messages for a failed download. */
     private static final List<String> UNREACHABLE =
             List.of("Could not transfer", "Cannot access", "No plugin found for prefix");
 
