@@ -43,9 +43,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Availability implements Checker {
     private static final String NAME = "availability";
-    /** How long after a fault errors still count as its own. In nanoseconds. */
+    /** The grace period after a fault during which errors are still attributed to it, in nanoseconds. */
     private static final long SETTLING = 2_000_000_000;
-    /** A share of fewer calls says little: a single error would be more than one in a hundred. */
+    /** The minimum sample size for an error rate. With fewer calls, a single error would exceed 1%. */
     private static final int ENOUGH_CALLS = 100;
 
     private final List<String> nodes;
@@ -57,10 +57,10 @@ public final class Availability implements Checker {
     }
 
     /**
-     * Figures by node too.
+     * Creates a checker that also reports metrics per node.
      *
-     * @param nodes names of the nodes in order; thread {@code i} is pinned to node {@code i mod nodes}
-     * @param concurrency how many threads there were; process {@code p} ran on thread {@code p mod concurrency}
+     * @param nodes the node names in order; thread {@code i} is pinned to node {@code i mod nodes}
+     * @param concurrency the number of client threads; process {@code p} ran on thread {@code p mod concurrency}
      */
     public static Availability ofNodes(List<String> nodes, int concurrency) {
         if (concurrency <= 0) {
@@ -69,7 +69,7 @@ public final class Availability implements Checker {
         return new Availability(nodes, concurrency);
     }
 
-    /** Figures of the whole system only, for a history that does not name its nodes. */
+    /** Creates a checker that reports only cluster-wide metrics, for a history that does not name its nodes. */
     public static Availability ofWhole() {
         return new Availability(List.of(), 1);
     }
@@ -158,7 +158,7 @@ public final class Availability implements Checker {
         return 2 * reached > nodes.size();
     }
 
-    /** From 0 to 1; null when faults left too few calls alone. */
+    /** Returns the error rate outside faults, from 0 to 1, or null if too few calls ran outside faults. */
     private static @Nullable Double errorsWithoutFault(History history, List<FaultPeriod> faults) {
         List<Interval> disturbed = faults.stream()
                 .map(Interval::of)

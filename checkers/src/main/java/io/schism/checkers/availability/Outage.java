@@ -6,10 +6,11 @@ import io.schism.checkers.history.FaultPeriod;
 import java.util.List;
 
 /**
- * What a fault cost.
+ * The unavailability around one fault.
  *
- * @param downtime the longest time without a success that reaches into the fault, in nanoseconds
- * @param recovery time from the healing to the next success, in nanoseconds; {@link #NEVER} when there was none or no healing
+ * @param downtime the longest unavailability that overlaps the fault, in nanoseconds
+ * @param recovery the time from healing to the next success, in nanoseconds; {@link #NEVER} if the fault was not healed
+ *     or no success followed
  */
 record Outage(FaultPeriod fault, long downtime, long recovery) {
     static final long NEVER = -1;
@@ -24,7 +25,7 @@ record Outage(FaultPeriod fault, long downtime, long recovery) {
         return new Outage(fault, downtime, recovered ? recovery : NEVER);
     }
 
-    /** For the part of it that these successes belong to. */
+    /** Measures the outage that the given successes show. */
     static Outage of(FaultPeriod fault, Moments successes, Served served) {
         long downtime = successes.longestGapTouching(Interval.of(fault), served.run(), served.idle());
         long next = fault.healed() ? successes.next(fault.to()) : NEVER;

@@ -14,14 +14,14 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When operations succeeded and when they completed, read from a history in one pass. Ignores bookkeeping.
+ * The times at which operations succeeded and completed, collected in one pass. Ignores bookkeeping.
  *
- * @param run from the first to the last operation of a client
- * @param idle stretches in which no operation was open, such as between the main part and the final reads: nobody was refused there
- * @param ok when any operation succeeded
- * @param completed when any operation completed, however
- * @param byNode when operations of each node's clients succeeded
- * @param byF when operations of each kind succeeded
+ * @param run the interval from the first to the last client operation
+ * @param idle the intervals with no request in flight, such as before the final reads; they do not count as downtime
+ * @param ok the times of all successes
+ * @param completed the times of all completions, with any outcome
+ * @param byNode the times of successes, by the client's node
+ * @param byF the times of successes, by operation name
  */
 record Served(
         Interval run,
@@ -30,10 +30,13 @@ record Served(
         Moments completed,
         Map<String, Moments> byNode,
         Map<String, Moments> byF) {
-    /** Shorter pauses come from the rate; they must count, or a system that refuses at once would never seem down. In nanoseconds. */
+    /**
+     * The shortest pause that counts as idle, in nanoseconds. Shorter pauses come from rate limiting; excluding them
+     * would make a system that fails fast appear always available.
+     */
     static final long IDLE = 1_000_000_000;
 
-    /** Reads the history; the function tells the node of a process, or null. */
+    /** Collects the times from a history. The function maps a process to its node, or to null if unknown. */
     static Served read(History history, IntFunction<@Nullable String> nodes) {
         Moments ok = new Moments();
         Moments completed = new Moments();
@@ -72,14 +75,14 @@ record Served(
         return new Served(new Interval(Math.max(0, first), Math.max(0, last)), idle, ok, completed, byNode, byF);
     }
 
-    /** Returns the invocation that belongs to the event at this position. */
+    /** Returns the invocation that belongs to the event at this index. */
     static Operation invocation(History history, int position) {
         Operation event = history.get(position);
         int pair = history.pairOf(position);
         return event.type() == Operation.Type.INVOKE || pair == History.NONE ? event : history.get(pair);
     }
 
-    /** A stretch of time, in nanoseconds since the start of the run. */
+    /** A time interval, in nanoseconds since the start of the run. */
     record Interval(long from, long to) {
         static Interval of(FaultPeriod fault) {
             return new Interval(fault.from(), fault.to());
@@ -89,12 +92,12 @@ record Served(
             return to - from;
         }
 
-        /** How much of this lies in the other. */
+        /** Returns the length of the overlap with another interval. */
         long overlap(Interval other) {
             return Math.max(0, Math.min(to, other.to) - Math.max(from, other.from));
         }
 
-        /** What none of the others covers, in order. */
+        /** Returns the parts of this interval that none of the others covers, in order. */
         List<Interval> without(List<Interval> others) {
             List<Interval> left = new ArrayList<>();
             long at = from;
@@ -114,7 +117,7 @@ record Served(
         }
     }
 
-    /** When operations succeeded, or completed, in order of time. Not thread-safe. */
+    /** A sorted sequence of event times. Not thread-safe. */
     static final class Moments {
         private long[] times = new long[64];
         private int size;
@@ -130,18 +133,18 @@ record Served(
             return size == 0;
         }
 
-        /** How many lie in the interval, its end excluded. */
+        /** Returns the number of events in the interval, excluding its end. */
         int count(Interval interval) {
             return firstAt(interval.to()) - firstAt(interval.from());
         }
 
-        /** The first at this time or later, or -1. */
+        /** Returns the time of the first event at or after the given time, or -1. */
         long next(long time) {
             int at = firstAt(time);
             return at == size ? -1 : times[at];
         }
 
-        /** The longest stretch inside the interval without any, idle stretches taken off. */
+        /** Returns the longest gap between events within the interval, excluding idle time. */
         long longestGapInside(Interval interval, List<Interval> idle) {
             long longest = 0;
             long from = interval.from();
@@ -152,7 +155,9 @@ record Served(
             return Math.max(longest, busy(new Interval(from, interval.to()), idle));
         }
 
-        /** The longest stretch without any that reaches into the interval, wherever it began and ended, idle stretches taken off. */
+        /**
+         * Returns the full length of the longest gap between events that overlaps the interval, excluding idle time.
+         */
         long longestGapTouching(Interval interval, Interval run, List<Interval> idle) {
             if (interval.from() > run.to() || interval.to() < run.from()) {
                 return 0; // the clients had ended, or not begun

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.Reader;
 import java.util.Arrays;
 
-/** The characters of a text, with their places, in a buffer that holds any word as a whole. For one thread. */
+/** A character buffer that tracks line and column and grows to hold any whole token. Not thread-safe. */
 abstract class EdnCharacters {
-    /** Answer of {@link EdnParser#peek} after the last character. */
+    /** Returned by {@link EdnParser#peek} at the end of the input. */
     static final int END = -1;
 
     static final int LONGEST = 1 << 26;
@@ -21,12 +21,12 @@ abstract class EdnCharacters {
     int limit;
 
     long line = 1;
-    /** Characters before the buffer. */
+    /** The number of characters that precede the buffer. */
     long before;
-    /** Characters before the current line. */
+    /** The number of characters that precede the current line. */
     long lineStart;
 
-    /** Where the current operation begins; 0 before the first. */
+    /** The location at which the current operation begins; 0 before the first operation. */
     private long operationLine;
 
     private long operationColumn;
@@ -42,17 +42,17 @@ abstract class EdnCharacters {
         return line;
     }
 
-    /** Of the next character, from 1. */
+    /** Returns the 1-based column of the next character. */
     long column() {
         return before + position - lineStart + 1;
     }
 
-    /** Takes the character that {@link EdnParser#peek} showed. */
+    /** Consumes the character that {@link EdnParser#peek} returned. */
     void take() {
         position++;
     }
 
-    /** The rest of the text as it stands. */
+    /** Returns the remaining text verbatim. */
     String rest() throws IOException {
         StringBuilder rest = new StringBuilder();
         while (position < limit || fill(position)) {
@@ -62,7 +62,7 @@ abstract class EdnCharacters {
         return rest.toString().strip();
     }
 
-    /** Takes note that an operation begins here, for errors in it. */
+    /** Marks the start of an operation, for use in error messages. */
     void beginOperation() {
         operationLine = line;
         operationColumn = column();
@@ -76,7 +76,7 @@ abstract class EdnCharacters {
                 "not EDN: " + why
                         + (operationLine == 0
                                 ? ""
-                                : "; the operation that cannot be read begins in line " + operationLine + ", column "
+                                : "; the malformed operation begins at line " + operationLine + ", column "
                                         + operationColumn));
     }
 
@@ -86,7 +86,7 @@ abstract class EdnCharacters {
         return interner.string(buffer, position - length, length);
     }
 
-    /** How many characters the word has that begins at the position; all of them are in the buffer then. */
+    /** Returns the length of the token at the current position, after loading all of it into the buffer. */
     int scan() throws IOException {
         int end = position;
         while (true) {
@@ -122,7 +122,7 @@ abstract class EdnCharacters {
 
     char next(String inside) throws IOException {
         if (position == limit && !fill(position)) {
-            throw broken("the text ends inside " + inside);
+            throw broken("unexpected end of input inside " + inside);
         }
         char next = buffer[position++];
         if (next == '\n') {
@@ -151,7 +151,10 @@ abstract class EdnCharacters {
         lineStart = before + position;
     }
 
-    /** Reads on, and keeps what the buffer has from this place on, which becomes its beginning and the position; false at the end of the text. */
+    /**
+     * Refills the buffer, moving the characters from the given offset onward to its start and resetting the position.
+     * Returns false at the end of the input.
+     */
     boolean fill(int from) throws IOException {
         int kept = limit - from;
         if (kept == buffer.length) {

@@ -13,21 +13,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what Clojure prints, as the values of a history: keywords, symbols and characters become strings, vectors, lists and sets become lists (sets
- * sorted, so that equal ones are equal), keys of maps become strings, tags and metadata are dropped.
+ * Parses printed Clojure data into history values. Keywords, symbols, characters and map keys become strings. Vectors,
+ * lists and sets become lists; sets are sorted so that equal sets compare equal. Tags and metadata are dropped.
  *
- * <p>Histories hold much that is no EDN, above all in fields that no checker uses: {@code :50ms}, {@code #object[…]}, names of lambdas. So it only
- * insists on brackets and quotes that close. Whatever else is odd about a value is a {@link #complaint}, and the caller knows whether the value matters.
- * For one thread.
+ * <p>Real histories contain much invalid EDN, mostly in fields that no checker uses: {@code :50ms}, {@code #object[…]},
+ * lambda names. The parser therefore only requires balanced brackets and quotes. It reports other problems through
+ * {@link #complaint}, and the caller decides whether the value matters. Not thread-safe.
  */
 final class EdnParser extends EdnCharacters {
-    /** What the reader must put in the place of bytes that are not UTF-8; no text holds this character. */
+    /** The character that the reader must substitute for invalid UTF-8. It never occurs in valid text. */
     static final char NO_UTF8 = '\uFDD0';
 
-    private static final String NOT_UTF8 = "a text holds bytes that are not UTF-8; convert the file";
+    private static final String NOT_UTF8 = "a string contains invalid UTF-8; convert the file";
     private static final int DEEPEST = 500;
 
-    /** What {@code toString} of an object says that has no words of its own: {@code clojure.lang.LazySeq@1f}. */
+    /** Matches the output of the default {@code Object.toString}, such as {@code clojure.lang.LazySeq@1f}. */
     private static final Pattern LOST = Pattern.compile("[\\w.$/\\[;-]+@[0-9a-f]+");
 
     private static final Map<String, String> CHARACTERS =
@@ -37,10 +37,10 @@ final class EdnParser extends EdnCharacters {
     private @Nullable String complaint;
 
     /**
-     * Reads a text.
+     * Creates a parser.
      *
-     * @param name what it is called in errors
-     * @param reader its characters, with {@link #NO_UTF8} in place of bytes that are not UTF-8
+     * @param name the name of the input in error messages
+     * @param reader the input, with {@link #NO_UTF8} in place of invalid UTF-8
      */
     EdnParser(String name, Reader reader) {
         this(name, reader, new Interner(), new char[1 << 16]);
@@ -50,7 +50,7 @@ final class EdnParser extends EdnCharacters {
         super(name, reader, interner, buffer);
     }
 
-    /** A parser of this part of a line, which shares strings and numbers with this one. */
+    /** Returns a parser for part of a line that shares this parser's interned strings and numbers. */
     EdnParser of(String text, long inLine, long fromColumn) {
         EdnParser part =
                 new EdnParser(name, new StringReader(text), interner, new char[Math.max(16, text.length() + 1)]);
@@ -59,15 +59,17 @@ final class EdnParser extends EdnCharacters {
         return part;
     }
 
-    /** What is odd about the values that were read since this was last asked, or null. */
-    @Nullable
-    String complaint() {
+    /** Returns and clears the problem found in the values read since the last call, or returns null. */
+    @Nullable String complaint() {
         String given = complaint;
         complaint = null;
         return given;
     }
 
-    /** Skips white space, commas, comments and discarded values; the character after them, which stays to be read, or {@link #END}. */
+    /**
+     * Skips whitespace, commas, comments and discarded values. Returns the next character without consuming it, or
+     * {@link #END}.
+     */
     int peek() throws IOException {
         while (true) {
             if (position == limit && !fill(position)) {
@@ -90,7 +92,7 @@ final class EdnParser extends EdnCharacters {
         }
     }
 
-    /** Skips tags and metadata, and what {@link #peek} skips; the character after them, which stays to be read, or {@link #END}. */
+    /** Behaves like {@link #peek}, but also skips tags and metadata. */
     int untagged() throws IOException {
         int next = peek();
         while (next == '^' || (next == '#' && ahead(1) != '{')) {
@@ -105,28 +107,27 @@ final class EdnParser extends EdnCharacters {
         return next;
     }
 
-    /** Skips a value, whatever is odd about it. */
+    /** Skips a value and ignores any problems in it. */
     private void skip() throws IOException {
         String before = complaint;
         value();
         complaint = before;
     }
 
-    /** The next value; there must be one. */
-    @Nullable
-    Object value() throws IOException {
+    /** Reads the next value, which must exist. */
+    @Nullable Object value() throws IOException {
         if (++depth > DEEPEST) {
             throw broken("more than " + DEEPEST + " brackets are open; one is probably not closed");
         }
         int first = peek();
         Object value =
                 switch (first) {
-                    case END -> throw broken("the text ends where a value is expected");
+                    case END -> throw broken("unexpected end of input, expected a value");
                     case '"' -> text();
                     case '[' -> list(']');
                     case '(' -> list(')');
                     case '{' -> map("");
-                    case ']', ')', '}' -> throw broken("'" + (char) first + "' closes what was not opened");
+                    case ']', ')', '}' -> throw broken("'" + (char) first + "' has no matching opening bracket");
                     case '\\' -> character();
                     case '#' -> dispatched();
                     case '^' -> {
@@ -176,7 +177,7 @@ final class EdnParser extends EdnCharacters {
         }
     }
 
-    /** What old versions of Clojure print of an object: {@code #<Atom@1f: 7>}. */
+    /** Reads an object as printed by old Clojure versions: {@code #<Atom@1f: 7>}. */
     private String unreadable() throws IOException {
         StringBuilder text = new StringBuilder();
         int open = 0;
@@ -216,7 +217,7 @@ final class EdnParser extends EdnCharacters {
         return elements;
     }
 
-    /** Whether a list, set or map ends here; takes its end then. */
+    /** Consumes the closing bracket of a list, set or map if it comes next, and returns whether it did. */
     boolean closes(char end) throws IOException {
         int next = peek();
         if (next == end) {
@@ -224,7 +225,7 @@ final class EdnParser extends EdnCharacters {
             return true;
         }
         if (next == END) {
-            throw broken("the text ends without '" + end + "'");
+            throw broken("unexpected end of input, expected '" + end + "'");
         }
         if (next == ']' || next == ')' || next == '}') {
             throw broken("'" + (char) next + "' stands where '" + end + "' is expected");
@@ -257,15 +258,14 @@ final class EdnParser extends EdnCharacters {
         return Collections.unmodifiableMap(map);
     }
 
-    /** A key of a map. */
+    /** Reads a map key. */
     String key() throws IOException {
         Object key = value();
         return key instanceof String text ? text : interner.string(String.valueOf(key));
     }
 
-    /** The value that belongs to this key of a map. */
-    @Nullable
-    Object valueOf(String key) throws IOException {
+    /** Reads the value of the given map key. */
+    @Nullable Object valueOf(String key) throws IOException {
         if (peek() == '}') {
             throw broken("the map has the key " + MalformedHistoryException.shown(key) + " without a value; add one");
         }
@@ -280,7 +280,7 @@ final class EdnParser extends EdnCharacters {
                 int length = end - start;
                 position = start;
                 if (length >= LONGEST || !fill(start)) {
-                    throw broken("a text has no end; a quote is missing");
+                    throw broken("unterminated string; add the closing quote");
                 }
                 start = position;
                 end = start + length;
@@ -304,19 +304,19 @@ final class EdnParser extends EdnCharacters {
         return interner.string(buffer, start, end - start);
     }
 
-    /** Goes on with a text at its first backslash. */
+    /** Reads the rest of a string, starting at its first backslash. */
     private String escaped(int start, int backslash) throws IOException {
         StringBuilder text = new StringBuilder().append(buffer, start, backslash - start);
         position = backslash;
-        for (char next = next("a text"); next != '"'; next = next("a text")) {
+        for (char next = next("a string"); next != '"'; next = next("a string")) {
             if (text.length() > LONGEST) {
-                throw broken("a text has no end; a quote is missing");
+                throw broken("unterminated string; add the closing quote");
             }
             if (next != '\\') {
                 text.append(next);
                 continue;
             }
-            char escape = next("a text");
+            char escape = next("a string");
             switch (escape) {
                 case 'n' -> text.append('\n');
                 case 't' -> text.append('\t');
@@ -337,7 +337,7 @@ final class EdnParser extends EdnCharacters {
     private char unicode() throws IOException {
         int code = 0;
         for (int i = 0; i < 4; i++) {
-            int digit = Character.digit(next("a text"), 16);
+            int digit = Character.digit(next("a string"), 16);
             if (digit < 0) {
                 throw broken("\\u needs four hexadecimal digits");
             }
@@ -408,7 +408,7 @@ final class EdnParser extends EdnCharacters {
             return OperationJson.Values.exact(text.replace("M", ""));
         }
         if (!text.matches("[+-]?\\d+/\\d+")) {
-            complain("'" + MalformedHistoryException.shown(text) + "' is no number");
+            complain("'" + MalformedHistoryException.shown(text) + "' is not a number");
         }
         return interner.string(text);
     }

@@ -6,13 +6,13 @@ import java.io.Reader;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Operations as Jepsen writes them: maps in one vector or list, or one map after another. */
+/** Reads operations in Jepsen's EDN format: a vector or list of maps, or a sequence of top-level maps. */
 final class EdnSource implements OperationSource {
     private final String name;
     private final EdnParser parser;
     private final OperationFields fields;
     private boolean begun;
-    /** The character that ends the vector or list, 0 where there is none around the operations. */
+    /** The closing bracket of the enclosing vector or list, or 0 if the operations are top-level maps. */
     private char end;
 
     private boolean ended;
@@ -88,7 +88,7 @@ final class EdnSource implements OperationSource {
         parser.take();
         if (parser.peek() != EdnParser.END) {
             throw MalformedHistoryException.at(
-                    name, line, column, "something follows the end of the operations; remove it");
+                    name, line, column, "unexpected content after the last operation; remove it");
         }
         return true;
     }

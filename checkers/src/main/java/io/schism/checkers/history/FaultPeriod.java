@@ -7,15 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When a fault may have had an effect, as the nemesis recorded it. Times are in nanoseconds. Immutable.
+ * The period in which a fault may have had an effect, as recorded by the nemesis. Times are in nanoseconds. Immutable.
  *
  * @param family the kind of fault, such as {@code kill}
- * @param name what was done, for people
- * @param targets the nodes that it hit
- * @param down the nodes that it took out of service; all targets if the history does not say
- * @param cut the links that it cut, each as {@code [sender, receiver]}
- * @param from when its injection began
- * @param to when it was healed, or the end of the history if it never was
+ * @param name a human-readable description
+ * @param targets the affected nodes
+ * @param down the nodes taken out of service; all targets if the history does not record them
+ * @param cut the links that were cut, each as {@code [sender, receiver]}
+ * @param from the start of the injection
+ * @param to the time of healing, or the end of the history if the fault was never healed
  */
 public record FaultPeriod(
         long id,
@@ -34,9 +34,11 @@ public record FaultPeriod(
     }
 
     /**
-     * All faults that a history tells of, in the order in which they began: operations of the nemesis whose value is {@code {id, phase, name,
-     * targets, since, down, cut}}. {@code phase} is {@code begun} or {@code healed}. {@code since} is when the injection began, which can take seconds; without it
-     * the time of the operation counts. Others are left aside.
+     * Returns the faults of a history, ordered by start time.
+     *
+     * <p>Faults are nemesis operations whose value is {@code {id, phase, name, targets, since, down, cut}}; others are
+     * ignored. {@code phase} is {@code begun} or {@code healed}. {@code since} is the start of the injection, which can
+     * take seconds, and defaults to the time of the operation.
      */
     public static List<FaultPeriod> in(History history) {
         long end = 0;

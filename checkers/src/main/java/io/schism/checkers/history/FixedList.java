@@ -7,8 +7,8 @@ import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list that cannot be changed and may hold null, which {@link java.util.List#of} may not; 24 bytes besides its array, which matters where
- * a history holds tens of millions of them. Takes the array over.
+ * An unmodifiable list that, unlike {@link java.util.List#of}, permits null. Takes ownership of its array and adds only
+ * 24 bytes to it, which matters because a history can hold tens of millions of lists.
  */
 final class FixedList extends AbstractList<@Nullable Object> implements RandomAccess {
     private final @Nullable Object[] elements;
@@ -43,7 +43,10 @@ final class FixedList extends AbstractList<@Nullable Object> implements RandomAc
         return false;
     }
 
-    /** Takes the other list's elements in place of equal ones of its own, before anybody else has seen this list. */
+    /**
+     * Replaces elements with the equal instances of another list, to save memory. Call only before publishing this
+     * list.
+     */
     void share(FixedList other) {
         if (other.elements.length != elements.length) {
             return;

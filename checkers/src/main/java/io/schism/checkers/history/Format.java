@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 
-/** What a file is, told by its first bytes, and by its name where these could be several things. */
+/** The format of a history file, detected from its first bytes and, if those are ambiguous, from its name. */
 enum Format {
     JSON,
     EDN,
@@ -21,7 +21,7 @@ enum Format {
 
     private static final String MEND = "; give a history, such as history.edn or history.txt of the same run";
 
-    /** How files begin that people take for histories, as ISO 8859-1. */
+    /** The magic bytes, as ISO 8859-1, of file types that users mistake for histories. */
     private static final Map<String, String> OTHERS = Map.of(
             "JEPSEN", "Jepsen's binary record of a test",
             "PK\\3\\4", "a zip archive",
@@ -31,9 +31,9 @@ enum Format {
             "<", "HTML or XML");
 
     /**
-     * Looks at the stream, which must support marks, and leaves it where it was.
+     * Detects the format without consuming the stream, which must support marks.
      *
-     * @throws MalformedHistoryException when it is no text; the message says what it is
+     * @throws MalformedHistoryException if the input is not text; the message names its type
      */
     static Format of(String name, InputStream in) throws IOException {
         in.mark(PEEK);

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.function.IntUnaryOperator;
 
 /**
- * Operations in the order they were recorded, with each invocation paired to its completion. Positions are places in this history, from
- * 0, and may differ from {@link Operation#index()} when the history is a part of a longer one. Immutable and thread-safe.
+ * Operations in recorded order, with each invocation paired with its completion. Methods take 0-based indexes into this
+ * history, which may differ from {@link Operation#index()} if it is part of a longer one. Immutable and thread-safe.
  */
 public final class History {
-    /** Answer of {@link #pairOf} where there is no other half. */
+    /** Returned by {@link #pairOf} for an unpaired operation. */
     public static final int NONE = -1;
 
     private final Operation[] operations;
@@ -25,9 +25,11 @@ public final class History {
     }
 
     /**
-     * The history made of these operations, in this order. A completion without a key has that of its invocation.
+     * Creates a history of the given operations, in order. A completion without a key inherits the key of its
+     * invocation.
      *
-     * @throws MalformedHistoryException when a process invokes while it has an open operation, or completes what it did not invoke
+     * @throws MalformedHistoryException if a process invokes while it has a pending operation, or completes an
+     *     operation that it did not invoke
      */
     public static History of(Collection<Operation> operations) {
         Operation[] all = operations.toArray(new Operation[0]);
@@ -35,8 +37,8 @@ public final class History {
     }
 
     /**
-     * The same history with other process numbers. The pairs stay, so that one process may have several open operations here: the parts of a
-     * larger one.
+     * Returns a copy with different process numbers. The pairing is preserved, so a process may have several pending
+     * operations in the result, such as the parts of a larger operation.
      */
     public History withProcesses(IntUnaryOperator renumbered) {
         Operation[] all = new Operation[operations.length];
@@ -44,12 +46,12 @@ public final class History {
         return new History(all, pairs);
     }
 
-    /** How many operations (lines) there are. */
+    /** Returns the number of operations, counting invocations and completions separately. */
     public int size() {
         return operations.length;
     }
 
-    /** How many operations clients invoked. */
+    /** Returns the number of client invocations. */
     public int invocations() {
         int count = 0;
         for (Operation operation : operations) {
@@ -60,20 +62,20 @@ public final class History {
         return count;
     }
 
-    /** The operation at this position. */
+    /** Returns the operation at the given index. */
     public Operation get(int position) {
         return operations[position];
     }
 
     /**
-     * The position of the completion of an invocation, or of the invocation of a completion; {@link #NONE} for an invocation that never
-     * completed and for operations of the nemesis.
+     * Returns the index of an invocation's completion, or of a completion's invocation. Returns {@link #NONE} for an
+     * invocation that never completed and for nemesis operations.
      */
     public int pairOf(int position) {
         return pairs[position];
     }
 
-    /** All operations, in order; a view that cannot be changed. */
+    /** Returns an unmodifiable view of all operations, in order. */
     public List<Operation> operations() {
         return Collections.unmodifiableList(Arrays.asList(operations));
     }
@@ -81,7 +83,7 @@ public final class History {
     private static int[] pair(Operation[] operations) {
         int[] pairs = new int[operations.length];
         Arrays.fill(pairs, NONE);
-        // By process; NONE when its last operation has completed, which is cheaper than to remove it.
+        // The pending invocation of each process. Storing NONE on completion is cheaper than removing the entry.
         Map<Integer, Integer> open = new HashMap<>();
         for (int i = 0; i < operations.length; i++) {
             Operation operation = operations[i];

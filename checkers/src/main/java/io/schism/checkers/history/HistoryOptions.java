@@ -3,24 +3,24 @@ package io.schism.checkers.history;
 import java.util.Map;
 
 /**
- * How a history file is read. Immutable.
+ * Options for reading a history file. Immutable.
  *
- * @param tolerateTornEnd whether a last line of {@code .jsonl} that has no newline and cannot be read is left out and
- *     reported, as a killed run leaves it; anything else that is malformed stays an error
- * @param independentTuples whether the value {@code [k v]} of a client's operation is split into key and value, as in
+ * @param tolerateTornEnd whether to drop and report an unparsable, unterminated last line of a {@code .jsonl} file, as
+ *     left by a killed run; any other malformed input is still an error
+ * @param independentTuples whether to split the value {@code [k v]} of a client operation into key and value, as in
  *     {@code jepsen.independent}
- * @param order what determines the order of operations
- * @param renames new names of client operations and transaction steps, by their names in the file
+ * @param order the source of the order of operations
+ * @param renames new names of client operations and transaction steps, keyed by their names in the file
  */
 public record HistoryOptions(
         boolean tolerateTornEnd, boolean independentTuples, Order order, Map<String, String> renames) {
     /** The source of the order of operations. */
     public enum Order {
-        /** The lines, unless the timestamps clearly contradict them. */
+        /** Uses line order, unless the timestamps clearly contradict it. */
         AUTO,
-        /** The lines; timestamps are ignored. */
+        /** Uses line order and ignores timestamps. */
         LINES,
-        /** The timestamps. */
+        /** Uses timestamp order. */
         TIME
     }
 
@@ -33,12 +33,12 @@ public record HistoryOptions(
         return new HistoryOptions(false, false, Order.AUTO, Map.of());
     }
 
-    /** Returns a copy that tolerates a torn end, or does not. */
+    /** Returns a copy with the given {@code tolerateTornEnd}. */
     public HistoryOptions withTolerateTornEnd(boolean tolerate) {
         return new HistoryOptions(tolerate, independentTuples, order, renames);
     }
 
-    /** Returns a copy that splits tuples, or does not. */
+    /** Returns a copy with the given {@code independentTuples}. */
     public HistoryOptions withIndependentTuples(boolean split) {
         return new HistoryOptions(tolerateTornEnd, split, order, renames);
     }

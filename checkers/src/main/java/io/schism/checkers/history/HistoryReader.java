@@ -21,19 +21,21 @@ import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads histories: {@code .jsonl} (one operation a line), an array of the same objects (elle-cli's JSON), Jepsen's {@code .edn} (one vector
- * or list, or one map after another), {@code history.txt} and logs, Porcupine's rows and the text format of PolySI,
- * each plain or gzipped. The first bytes and the name determine the format. Lines are taken in their order unless the
- * timestamps clearly contradict it (see {@link HistoryOptions.Order}). Stateless.
+ * Reads history files, plain or gzipped: {@code .jsonl} (one operation per line), a JSON array of the same objects
+ * (elle-cli), Jepsen's {@code .edn}, {@code history.txt} and logs, Porcupine's rows, and PolySI's text format. The
+ * format is detected from the first bytes and the file name. Line order is used unless the timestamps clearly
+ * contradict it (see {@link HistoryOptions.Order}). Stateless.
  *
- * <p>Fields are {@code index} (the place in the file where missing), {@code time} (-1 where missing), {@code process} (a number, a name, or
- * {@code nemesis}; where missing, a completion must fit one open operation), {@code type}, {@code f} ({@code txn} where missing and the value is a
- * list of {@code [f, key, value]}), {@code key}, {@code value}, {@code error}; others are left aside, whatever is in them. What is assumed is among the
- * {@linkplain RecordedHistory#notes notes}; what cannot be read is a {@link MalformedHistoryException} that names file, line and column.
+ * <p>The fields are {@code index} (defaults to the operation's index in the file), {@code time} (defaults to -1),
+ * {@code process} (a number, a name or {@code nemesis}; if absent, a completion must match one pending operation),
+ * {@code type}, {@code f} (defaults to {@code txn} if the value is a list of {@code [f, key, value]}), {@code key},
+ * {@code value} and {@code error}. Unknown fields are ignored. Assumptions are listed in the
+ * {@linkplain RecordedHistory#notes notes}. Unparsable input causes a {@link MalformedHistoryException} with file, line
+ * and column.
  */
 public final class HistoryReader {
     private static final int BUFFER = 1 << 16;
-    /** Below so many bytes it does not pay to read with several threads. */
+    /** The file size in bytes below which parallel reading is not worthwhile. */
     private static final long LONG = 4 * JsonBlocks.BLOCK;
 
     private HistoryReader() {}
@@ -134,7 +136,7 @@ public final class HistoryReader {
             return recorded(name, Runs.split(operations, format == Format.TEXT), processes, source, rest);
         } catch (ZipException | EOFException e) {
             throw new MalformedHistoryException(
-                    name + ": the gzip data is damaged or cut off (" + e.getMessage() + "); copy the file again");
+                    name + ": the gzip data is corrupt or truncated (" + e.getMessage() + "); copy the file again");
         }
     }
 
@@ -218,8 +220,8 @@ public final class HistoryReader {
     }
 
     /**
-     * Lets a completion share with its invocation what is equal in both: a write repeats its value, a transaction its writes. It takes a third
-     * off the memory of a long history of transactions. Not thread-safe.
+     * Deduplicates values that a completion repeats from its invocation, such as the writes of a transaction. Saves a
+     * third of the memory of a long transactional history. Not thread-safe.
      */
     static final class ValueSharing {
         private final Map<Integer, @Nullable Object> invoked = new HashMap<>();
@@ -249,16 +251,16 @@ public final class HistoryReader {
         }
     }
 
-    /** Operations of one file, one after another. Not thread-safe. */
+    /** An iterator over the operations of one file. Not thread-safe. */
     interface OperationSource {
         /**
-         * The next operation, or null after the last.
+         * Returns the next operation, or null at the end.
          *
-         * @throws MalformedHistoryException when it cannot be read; the message names file, line and column
+         * @throws MalformedHistoryException if it cannot be parsed; the message names the file, line and column
          */
         @Nullable Operation next() throws IOException;
 
-        /** What was left out at the torn end of the file; complete once {@link #next} answered null. */
+        /** Describes the torn last line that was dropped, if any. Valid once {@link #next} has returned null. */
         Optional<String> dropped();
 
         /** Adds what the format implies and what was assumed; complete once {@link #next} returned null. */

@@ -3,8 +3,8 @@ package io.schism.checkers.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers strings and integers that were seen lately, so that the ten million times {@code "append"} of a history are one object. Two
- * direct-mapped tables: a newcomer takes the place of what had its slot, so the memory is bounded whatever the history holds. Not thread-safe.
+ * Interns recently seen strings and integers, so that ten million occurrences of {@code "append"} share one object.
+ * Uses two direct-mapped tables in which a new value evicts the previous one, so memory is bounded. Not thread-safe.
  */
 final class Interner {
     private static final int LONGEST = 64;
@@ -13,7 +13,7 @@ final class Interner {
     private final @Nullable String[] strings;
     private final @Nullable Long[] integers;
 
-    /** For a whole history. */
+    /** Creates an interner sized for a whole history. */
     Interner() {
         this(1 << 12, 1 << 16);
     }
@@ -23,7 +23,7 @@ final class Interner {
         this.integers = new @Nullable Long[integers];
     }
 
-    /** For one value: the tables of a history would cost more than reading it. */
+    /** Creates a small interner for a single value, where allocating full-size tables would cost more than parsing. */
     static Interner ofOneValue() {
         return new Interner(8, 8);
     }

@@ -13,15 +13,15 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.IntStream;
 
 /**
- * Reads a long {@code .jsonl} in blocks of whole lines, several at once. It gives up on anything that is not one sound operation after another:
- * {@link JsonSource} reads the file again then, and alone says what is wrong and where. Safe for several threads.
+ * Parses a large {@code .jsonl} file in parallel, in blocks of whole lines. Gives up on anything but well-formed
+ * operations; {@link JsonSource} then rereads the file and reports the error and its location. Thread-safe.
  */
 final class JsonBlocks {
     static final int BLOCK = 1 << 19;
 
     private static final int LONGEST_LINE = 1 << 24;
 
-    /** Stands for an index that the line does not have; its place in the file is known when all blocks are read. */
+    /** The placeholder for a missing index, which is assigned after all blocks have been read. */
     private static final long NO_INDEX = -1;
 
     private final InputStream in;
@@ -39,9 +39,9 @@ final class JsonBlocks {
     }
 
     /**
-     * All operations, or empty when they must be read one by one.
+     * Returns all operations, or empty if the file must be read sequentially.
      *
-     * @param size of a block in bytes, about
+     * @param size the approximate block size in bytes
      */
     static Optional<List<Operation>> read(InputStream in, int size, HistoryOptions options) {
         JsonBlocks blocks = new JsonBlocks(in, size, options);
@@ -63,7 +63,7 @@ final class JsonBlocks {
         }
     }
 
-    /** Whole lines: the first {@code length} bytes. Each thread has one and fills it again and again. */
+    /** A per-thread, reusable buffer whose first {@code length} bytes are whole lines. */
     private static final class Block {
         private int number;
         private byte[] bytes = new byte[0];
@@ -100,7 +100,7 @@ final class JsonBlocks {
         return true;
     }
 
-    /** After the last newline between these two places; 0 when there is none. */
+    /** Returns the offset after the last newline in the given range, or 0 if there is none. */
     private static int endOfLastLine(byte[] bytes, int from, int to) {
         int end = to;
         while (end > from && bytes[end - 1] != '\n') {
@@ -116,7 +116,7 @@ final class JsonBlocks {
             start++;
         }
         if (start + 1 < block.length && (block.bytes[start] != '{' || block.bytes[start + 1] == 0)) {
-            // A parser would take other bytes for a mark of the encoding, which belongs to the beginning of a file.
+            // The parser would treat other bytes as an encoding marker, which is only valid at the start of a file.
             throw new MalformedHistoryException("no operation");
         }
         OperationFields fields = new OperationFields(independentTuples, new Processes());
@@ -128,7 +128,7 @@ final class JsonBlocks {
                 }
                 Operation operation = fields.read(parser, values, NO_INDEX);
                 if (Processes.unusual(operation.process())) {
-                    throw new MalformedHistoryException("a name that other blocks may number otherwise");
+                    throw new MalformedHistoryException("a process name that other blocks may number differently");
                 }
                 operations.add(sharing.shared(operation));
             }

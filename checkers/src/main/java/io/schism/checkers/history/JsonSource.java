@@ -14,10 +14,10 @@ import java.io.InputStream;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Operations as JSON objects: one after another ({@code .jsonl}), or in one array (elle-cli). */
+/** Reads operations from JSON objects, either in sequence ({@code .jsonl}) or in one array (elle-cli). */
 final class JsonSource implements OperationSource {
     static final JsonFactory JSON = JsonFactory.builder()
-            // The names in a history's maps are its keys; interning them would fill the JVM's table for good.
+            // Field names include the history's keys, so interning them would fill the JVM's string table.
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
             // Python writes NaN and Infinity.
@@ -85,7 +85,7 @@ final class JsonSource implements OperationSource {
         if (inArray && token == JsonToken.END_ARRAY) {
             JsonToken after = parser.nextToken();
             if (after != null) {
-                throw new MalformedHistoryException("something follows the array of operations; remove it");
+                throw new MalformedHistoryException("unexpected content after the array of operations; remove it");
             }
             token = null;
         }
@@ -93,19 +93,19 @@ final class JsonSource implements OperationSource {
         return token;
     }
 
-    /** Ends the reading when the complaint lies in a last line without newline and the options allow that; throws otherwise. */
+    /** Stops reading if the error is in an unterminated last line and the options tolerate that. Throws otherwise. */
     private @Nullable Operation malformed(JsonLocation start, JsonProcessingException e) throws IOException {
         long lastLine = in.drain();
         boolean torn = !inArray && lastLine < in.length() && start.getByteOffset() >= lastLine;
         if (torn && options.tolerateTornEnd()) {
             ended = true;
-            dropped = (in.length() - lastLine) + " bytes of an operation whose writing was cut off, in line "
-                    + start.getLineNr();
+            dropped =
+                    (in.length() - lastLine) + " bytes of a partially written operation, in line " + start.getLineNr();
             return null;
         }
         JsonLocation location = e.getLocation() == null ? start : e.getLocation();
         String mend = torn
-                ? "; the last line has no end, its writer was probably killed: remove it, or read a whole run directory"
+                ? "; the last line is incomplete, its writer was probably killed: remove it, or read a whole run directory"
                 : "; each operation is one JSON object"
                         + (location.getLineNr() > start.getLineNr()
                                 ? ", this one begins in line " + start.getLineNr()
@@ -114,13 +114,16 @@ final class JsonSource implements OperationSource {
                 name, location.getLineNr(), location.getColumnNr(), sentence(e.getOriginalMessage()) + mend);
     }
 
-    /** Jackson's complaint without its second and further lines. */
+    /** Returns the first line of Jackson's error message. */
     private static String sentence(String complaint) {
         int end = complaint.indexOf('\n');
         return "not JSON: " + (end < 0 ? complaint : complaint.substring(0, end));
     }
 
-    /** Remembers where the last line of a stream begins, to tell a torn last line from a malformed one in the middle. Not thread-safe. */
+    /**
+     * Tracks the start of a stream's last line, to distinguish a torn last line from other malformed lines. Not
+     * thread-safe.
+     */
     static final class TailTracker extends FilterInputStream {
         private static final int CHUNK = 1 << 16;
 
@@ -131,7 +134,9 @@ final class JsonSource implements OperationSource {
             super(in);
         }
 
-        /** Reads the rest; where the last line begins, in bytes from the start. Equal to {@link #length} when the last line ends in a newline. */
+        /**
+         * Drains the stream and returns the byte offset of its last line, or {@link #length} if it ends with a newline.
+         */
         long drain() throws IOException {
             byte[] rest = new byte[CHUNK];
             int count = read(rest, 0, rest.length);
@@ -141,7 +146,7 @@ final class JsonSource implements OperationSource {
             return lastLineStart;
         }
 
-        /** Bytes read so far. */
+        /** Returns the number of bytes read so far. */
         long length() {
             return read;
         }

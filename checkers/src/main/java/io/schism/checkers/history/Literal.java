@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values of a history in sentences. A text that reads like another value is in quotes: a client that writes 1 and reads "1" is wrong, and "was answered 1
- * instead of 1" would not tell why.
+ * Formats history values for messages. A string that looks like another type is quoted, because "returned 1 instead of
+ * 1" would not explain that a client wrote a number and read a string.
  */
 public final class Literal {
     private static final Pattern LIKE_ANOTHER =
@@ -16,7 +16,7 @@ public final class Literal {
 
     private Literal() {}
 
-    /** The value in words; elements of lists and values of maps as well. */
+    /** Formats a value, including nested list elements and map values. */
     public static String of(@Nullable Object value) {
         if (value instanceof List<?> list) {
             return list.stream().map(Literal::of).collect(Collectors.joining(", ", "[", "]"));

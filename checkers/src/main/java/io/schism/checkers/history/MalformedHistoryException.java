@@ -2,22 +2,25 @@ package io.schism.checkers.history;
 
 import org.jspecify.annotations.Nullable;
 
-/** A history that no client could have recorded, or that cannot be read; the message says where and how to mend it. */
+/**
+ * Thrown if a history cannot be parsed, or if no client could have recorded it. The message gives the location and a
+ * hint.
+ */
 public final class MalformedHistoryException extends RuntimeException {
     private static final int SHOWN = 40;
 
-    /** With this message, in which control characters become blanks so that it is one line. */
+    /** Creates an exception. Control characters in the message are replaced with spaces to keep it on one line. */
     public MalformedHistoryException(String message) {
         super(message.replaceAll("\\p{Cntrl}+", " "));
     }
 
-    /** What somebody wrote, short enough for a message. */
+    /** Abbreviates a piece of the input for use in a message. */
     static String shown(@Nullable Object given) {
         String text = String.valueOf(given);
         return text.length() <= SHOWN ? text : text.substring(0, SHOWN) + "…";
     }
 
-    /** With the place in front; line and column count from 1. */
+    /** Creates an exception whose message starts with the location. Line and column are 1-based. */
     static MalformedHistoryException at(String name, long line, long column, @Nullable String message) {
         if (message != null && message.startsWith(name + " ")) {
             return new MalformedHistoryException(message); // It is about the whole file.

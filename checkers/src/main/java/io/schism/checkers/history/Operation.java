@@ -9,21 +9,22 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line of a history: an invocation or a completion. The vocabulary is Jepsen's (jepsen-io/history, README). Immutable as long as the
- * values in it are.
+ * One event of a history: an invocation or a completion. The terms are Jepsen's (jepsen-io/history, README). Immutable
+ * if its values are.
  *
- * <p>Keys, values and errors are what JSON knows: null, Boolean, Long, Double, String, List, Map. Integers are always {@link Long}. A
- * transaction is {@code f = "txn"} with a list of micro-operations, each a list {@code [f, key, value]}.
+ * <p>Keys, values and errors are JSON values: null, Boolean, Long, Double, String, List or Map. Integers are always
+ * {@link Long}. A transaction is {@code f = "txn"} with a list of micro-operations, each a list {@code [f, key,
+ * value]}.
  *
- * @param index position in the history it was recorded in, from 0
- * @param time nanoseconds since the start of the run on one monotonic clock; -1 when it was not recorded
+ * @param index the 0-based index in the history in which it was recorded
+ * @param time nanoseconds since the start of the run on one monotonic clock, or -1 if not recorded
  * @param process the logical process; {@link #NEMESIS} for faults
- * @param type whether it was invoked or how it completed
- * @param f what it does: {@code read}, {@code write}, {@code cas}, {@code txn}, …
- * @param key the independent key it acts on, or null when the history has but one
- * @param value argument or result; a compare-and-set has {@code [old, new]}
- * @param error why it failed or is unknown, or null
- * @param node the node that the request was sent to, or null if that was not recorded; used in messages only
+ * @param type the invocation marker or the outcome
+ * @param f the operation name: {@code read}, {@code write}, {@code cas}, {@code txn}, …
+ * @param key the independent key, or null in a single-key history
+ * @param value the argument or result; {@code [old, new]} for a compare-and-set
+ * @param error the reason for a failed or indeterminate outcome, or null
+ * @param node the node that the request was sent to, or null if not recorded; used in messages only
  * @param declaredErrorKind the kind of the error, or null if the history does not state it; see {@link #errorKind()}
  */
 public record Operation(
@@ -39,7 +40,7 @@ public record Operation(
         @JsonInclude(JsonInclude.Include.NON_NULL) @JsonSetter(nulls = Nulls.SET) @Nullable String node,
 
         @JsonProperty("errorKind") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ErrorKind declaredErrorKind) {
-    /** The process number of faults; never paired, never judged. */
+    /** The process number of the nemesis. Its operations are never paired or checked. */
     public static final int NEMESIS = -1;
 
     public Operation {
@@ -89,22 +90,22 @@ public record Operation(
 
     /** An invocation or one of the three outcomes. */
     public enum Type {
-        /** The client is about to act. */
+        /** The client is about to send the request. */
         INVOKE,
-        /** It took effect. */
+        /** The operation took effect. */
         OK,
-        /** It did not take effect and never will. */
+        /** The operation did not take effect and never will. */
         FAIL,
-        /** Unknown: it may have taken effect, may take effect later, or never. */
+        /** The outcome is indeterminate: the operation may have taken effect, may do so later, or may never do so. */
         INFO;
 
-        /** The word used in files: {@code invoke}, {@code ok}, {@code fail}, {@code info}. */
+        /** Returns the id used in files: {@code invoke}, {@code ok}, {@code fail} or {@code info}. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** True for an operation of a client, false for one of the nemesis. */
+    /** Returns whether this operation belongs to a client rather than to the nemesis. */
     public boolean ofClient() {
         return process >= 0;
     }
@@ -114,13 +115,16 @@ public record Operation(
         return declaredErrorKind != null || error == null ? declaredErrorKind : ErrorKind.infer(type, error);
     }
 
-    /** Of a completion: whether no node served it, or nobody knows. A refusal by the data, as of a compare-and-set, is served. */
+    /**
+     * Returns whether this completion is indeterminate or failed because no node served it. A failed precondition, as
+     * in a compare-and-set, counts as served.
+     */
     public boolean unserved() {
         ErrorKind kind = errorKind();
         return type == Type.INFO || (type == Type.FAIL && kind != null && kind.unserved());
     }
 
-    /** Of a completion: whether no node was asked, so that it says nothing of whether nodes serve. */
+    /** Returns whether this operation completed without contacting a node, and so says nothing about availability. */
     public boolean unasked() {
         return type == Type.FAIL && errorKind() == ErrorKind.SKIPPED;
     }
@@ -135,22 +139,22 @@ public record Operation(
                 && (kind.unexpected() || (type == Type.INFO && !kind.unserved() && kind != ErrorKind.ABANDONED));
     }
 
-    /** The same at another index. */
+    /** Returns a copy with the given index. */
     public Operation withIndex(long newIndex) {
         return new Operation(newIndex, time, process, type, f, key, value, error, node, declaredErrorKind);
     }
 
-    /** The same at another time. */
+    /** Returns a copy with the given time. */
     public Operation withTime(long newTime) {
         return new Operation(index, newTime, process, type, f, key, value, error, node, declaredErrorKind);
     }
 
-    /** The same by another process. */
+    /** Returns a copy with the given process. */
     public Operation withProcess(int newProcess) {
         return new Operation(index, time, newProcess, type, f, key, value, error, node, declaredErrorKind);
     }
 
-    /** The same with another key and value. */
+    /** Returns a copy with the given key and value. */
     public Operation withKeyAndValue(@Nullable Object newKey, @Nullable Object newValue) {
         return new Operation(index, time, process, type, f, newKey, newValue, error, node, declaredErrorKind);
     }

@@ -9,8 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of the line that is being read, until they make an operation. Used again for every line. What is odd about a field is only an error
- * where somebody looks at the field: the value of a fault, for example, may be anything. Complaints carry no place; the source that knows it adds it.
+ * A reusable builder that collects the fields of one input line into an operation. A malformed field is an error only
+ * if it is used; the value of a nemesis operation, for example, may be anything. Error messages have no location,
+ * because the source adds it.
  */
 final class OperationFields {
     private static final String TRANSACTION = "txn";
@@ -33,7 +34,7 @@ final class OperationFields {
     private @Nullable String node;
     private @Nullable ErrorKind errorKind;
     private boolean last;
-    /** The first thing that is wrong with a field on which the verdict depends, or null. */
+    /** The first problem in a field that affects the verdict, or null. */
     private @Nullable String complaint;
 
     OperationFields(boolean independentTuples, Processes processes) {
@@ -46,7 +47,7 @@ final class OperationFields {
         return timestamps;
     }
 
-    /** Forgets the line before. */
+    /** Clears the fields of the previous line. */
     void clear() {
         seen = 0;
         index = 0;
@@ -67,8 +68,8 @@ final class OperationFields {
     /**
      * Reads an operation.
      *
-     * @param parser stands at the beginning of the object, and afterwards at its end
-     * @param position as for {@link #operation}
+     * @param parser positioned at the start of the object; left at its end
+     * @param position the default index; see {@link #operation}
      */
     Operation read(JsonParser parser, OperationJson.Values values, long position) throws IOException {
         clear();
@@ -88,7 +89,7 @@ final class OperationFields {
         return operation(position);
     }
 
-    /** Extra fields are free in Jepsen's histories: clock-offsets, exception, debug. */
+    /** Jepsen's histories may have arbitrary extra fields, such as clock-offsets, exception and debug. */
     private static boolean matters(String field) {
         return switch (field) {
             case "index", "time", "process", "type", "f", "key", "value", "error", "errorKind", "node", "final?" ->
@@ -97,7 +98,7 @@ final class OperationFields {
         };
     }
 
-    /** Takes a field that counts something, without making an object of the number; false when it is another field. */
+    /** Sets an integer field without boxing the value. Returns false if the name is not such a field. */
     private boolean count(String name, long given) {
         switch (name) {
             case "index" -> {
@@ -122,9 +123,9 @@ final class OperationFields {
     }
 
     /**
-     * Takes a field; names that are none of an operation's are left aside.
+     * Sets a field. Unknown field names are ignored.
      *
-     * @param odd what is wrong with what was given, or null
+     * @param odd the problem found while parsing the value, or null
      */
     void set(String name, @Nullable Object given, @Nullable String odd) {
         if (given instanceof Long number && count(name, number)) {
@@ -166,12 +167,12 @@ final class OperationFields {
             case "errorKind" -> errorKind = given instanceof String id ? ErrorKind.fromId(id) : null;
             case "final?" -> last = Boolean.TRUE.equals(given);
             default -> {
-                // An index that is no number, or a field of somebody else's.
+                // Ignore a non-numeric index and unknown fields.
             }
         }
     }
 
-    /** The operation; its index is {@code position} where the line has none. */
+    /** Builds the operation, using {@code position} as its index if the line has none. */
     Operation operation(long position) {
         long place = has(0) ? index : position;
         if (inexactTime != null) {
@@ -193,7 +194,7 @@ final class OperationFields {
         }
         if (seen == 0) {
             throw new MalformedHistoryException(
-                    "this has none of the fields process, type, f and value of an operation; is it a history?");
+                    "this object has none of the fields process, type, f and value of an operation; is it a history?");
         }
         if (complaint != null) {
             throw new MalformedHistoryException(complaint);
@@ -210,12 +211,15 @@ final class OperationFields {
             throw new MalformedHistoryException(
                     "the operation has no f; add \"f\" with what it does, such as \"read\"");
         }
-        // Maelstrom marks the reads after everything else so; here it is their value.
+        // Maelstrom flags final reads with a field; our checkers expect the flag as the read's value.
         boolean marked = last && value == null && type == Operation.Type.INVOKE && name.equals("read");
         return new Operation(place, time, process, type, name, key, marked ? FINAL : value, error, node, errorKind);
     }
 
-    /** Takes the value apart that {@code jepsen.independent} made of key and value; also {@code [key, old, new]}, as some write a compare-and-set. */
+    /**
+     * Splits a {@code jepsen.independent} tuple into key and value. Also accepts {@code [key, old, new]}, which some
+     * tools use for a compare-and-set.
+     */
     private void split(long place) {
         if (value instanceof List<?> tuple && !tuple.isEmpty() && tuple.get(0) != null && !transaction(value)) {
             if (tuple.size() == 2) {
@@ -229,14 +233,15 @@ final class OperationFields {
                 return;
             }
         }
-        // A completion without a value has the key of its invocation, and what did not succeed may carry an error.
+        // A completion without a value inherits its invocation's key, and an unsuccessful one may hold an error
+        // instead.
         if (type == Operation.Type.INVOKE || (type == Operation.Type.OK && value != null)) {
             throw new MalformedHistoryException("operation " + place + " (" + f + ") has the value " + shown(value)
-                    + ", which is no pair [key value]; leave --independent out if the values hold no keys");
+                    + ", which is not a [key value] pair; omit --independent if the values hold no keys");
         }
     }
 
-    /** Elle's own histories leave {@code f} out: a list of {@code [f, key, value]} says by itself that it is a transaction. */
+    /** Detects a transaction from its list of {@code [f, key, value]}, because Elle's own histories omit {@code f}. */
     static boolean transaction(@Nullable Object value) {
         return value instanceof List<?> steps
                 && !steps.isEmpty()

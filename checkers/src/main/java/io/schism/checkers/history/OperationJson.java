@@ -23,9 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation as a JSON object: {@code index}, {@code time} unless it is -1, {@code process} (a number or {@code "nemesis"}),
- * {@code type}, {@code f}, {@code key}, {@code error} and {@code node} unless they are null, {@code value}. What {@link HistoryReader} reads back is equal
- * to what was written. Stateless.
+ * Serializes an operation as a JSON object with the fields {@code index}, {@code time} (omitted if -1), {@code process}
+ * (a number or {@code "nemesis"}), {@code type}, {@code f}, {@code value}, and, unless null, {@code key}, {@code error}
+ * and {@code node}. The output round-trips through {@link HistoryReader}. Stateless.
  */
 public final class OperationJson {
     private static final JsonFactory JSON = new JsonFactory();
@@ -46,7 +46,7 @@ public final class OperationJson {
     /**
      * Writes the operation as one object.
      *
-     * @throws IllegalArgumentException when key, value or error hold what a history cannot, such as an Integer
+     * @throws IllegalArgumentException if the key, value or error has an unsupported type, such as Integer
      */
     public static void write(JsonGenerator generator, Operation operation) throws IOException {
         generator.writeStartObject();
@@ -88,15 +88,16 @@ public final class OperationJson {
     }
 
     /**
-     * Writes a value of a history (or of a checker's details): null, Boolean, Long, finite Double, String, List or Map with String keys.
+     * Writes a history value or a checker detail: null, Boolean, Long, finite Double, String, List, or Map with String
+     * keys.
      *
-     * @throws IllegalArgumentException when the value, or one in it, is none of these
+     * @throws IllegalArgumentException if the value or a nested value has another type
      */
     public static void writeValue(JsonGenerator generator, @Nullable Object value) throws IOException {
         Values.write(generator, value);
     }
 
-    /** The same as text. */
+    /** Returns a history value as JSON text. */
     public static String text(@Nullable Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator generator = JSON.createGenerator(text)) {
@@ -115,7 +116,7 @@ public final class OperationJson {
     public static @Nullable Object readValue(String text) {
         try (JsonParser parser = JSON.createParser(text)) {
             if (parser.nextToken() == null) {
-                throw new MalformedHistoryException("nothing is not JSON; write null for no value");
+                throw new MalformedHistoryException("an empty string is not JSON; write null for no value");
             }
             Values values = new Values(Interner.ofOneValue());
             Object value = values.read(parser);
@@ -133,11 +134,11 @@ public final class OperationJson {
     }
 
     /**
-     * Reads JSON values, one after another, in one line each or in several. It leaves the stream open.
+     * Reads a sequence of JSON values, each on one or more lines. Leaves the stream open.
      *
-     * @param name what the stream is called in messages
-     * @param taker gets each value; it may refuse one with an {@link IllegalArgumentException} that says why
-     * @throws MalformedHistoryException when something is no JSON or was refused; the message names the line
+     * @param name the name of the stream in error messages
+     * @param taker receives each value, and may reject it by throwing an {@link IllegalArgumentException}
+     * @throws MalformedHistoryException if a value is invalid JSON or was rejected; the message names the line
      */
     public static void readValues(InputStream in, String name, Consumer<@Nullable Object> taker) throws IOException {
         Values values = new Values();
@@ -161,17 +162,18 @@ public final class OperationJson {
     }
 
     /**
-     * Reads and writes the values a history can hold: null, Boolean, Long, Double, String, List, Map. A number that neither Long nor Double holds exactly
-     * becomes its text, which is equal where the number is. Reading keeps an interner, so it is for one thread.
+     * Reads and writes history values: null, Boolean, Long, Double, String, List and Map. A number that neither Long
+     * nor Double represents exactly becomes a canonical string, so equal numbers stay equal. Reading uses an interner
+     * and is not thread-safe.
      */
     static final class Values {
-        /** So many characters of a decimal number always fit into a Double. */
+        /** The length up to which a decimal number always fits into a Double. */
         private static final int EXACT = 17;
 
         private final Interner interner;
         private @Nullable String complaint;
 
-        /** For the values of a whole history. */
+        /** Creates a codec sized for the values of a whole history. */
         Values() {
             this(new Interner());
         }
@@ -180,19 +182,19 @@ public final class OperationJson {
             this.interner = interner;
         }
 
-        /** What is odd about the values that were read since this was last asked, or null. */
+        /** Returns and clears the problem found in the values read since the last call, or returns null. */
         @Nullable String complaint() {
             String given = complaint;
             complaint = null;
             return given;
         }
 
-        /** The integer, or its digits where it does not fit into 64 bits. */
+        /** Returns the integer as a Long, or as a string if it exceeds 64 bits. */
         static Object exact(BigInteger number) {
             return number.bitLength() <= 63 ? (Object) number.longValue() : number.toString();
         }
 
-        /** The decimal number, or its text where a Double would be another one. */
+        /** Returns the decimal number as a Double, or as a string if that would lose precision. */
         static Object exact(String text) {
             double number = Double.parseDouble(text);
             boolean same = !Double.isInfinite(number)
@@ -200,7 +202,7 @@ public final class OperationJson {
             return same ? (Object) number : text;
         }
 
-        /** The value that begins at the parser's current token; afterwards the parser stands on its last token. */
+        /** Reads the value at the parser's current token and leaves the parser on the value's last token. */
         @Nullable Object read(JsonParser parser) throws IOException {
             JsonToken token = parser.currentToken();
             return switch (token) {
@@ -253,7 +255,7 @@ public final class OperationJson {
         /**
          * Writes a value.
          *
-         * @throws IllegalArgumentException when the value, or one in it, is none that a history can hold
+         * @throws IllegalArgumentException if the value or a nested value has an unsupported type
          */
         static void write(JsonGenerator generator, @Nullable Object value) throws IOException {
             if (value == null) {

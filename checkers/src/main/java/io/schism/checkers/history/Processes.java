@@ -13,27 +13,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives every operation of a file the number of a process, and every completion an invocation, where the file does not. While it is read, a process with
- * a name has a negative number that stands for the name. For one thread and one file.
+ * Assigns missing process numbers and synthesizes missing invocations. During parsing, a named process has a negative
+ * placeholder number. Handles one file; not thread-safe.
  *
  * <ul>
- *   <li>A name stands for one process; one that has nothing but {@code info} is another nemesis, where clients have invocations.
- *   <li>Without a process, a completion belongs to the open invocation that it fits.
- *   <li>Where nothing was ever invoked, the operations of different processes may have overlapped in any way.
+ *   <li>Each name is one process. If clients have invocations, a named process with only {@code info} operations is
+ *       treated as a nemesis.
+ *   <li>A completion without a process belongs to the pending invocation that it matches.
+ *   <li>In a file without invocations, operations of different processes may have overlapped in any way.
  * </ul>
  */
 final class Processes {
-    /** Stands for no process. */
+    /** The placeholder for a missing process. */
     static final int MISSING = Integer.MIN_VALUE;
 
     private static final String NEMESIS = "nemesis";
-    /** Operations whose completion has an answer where the invocation had an argument, or nothing. */
+    /** Operations whose completion holds a result in place of the invocation's argument, if any. */
     private static final Set<String> ANSWERED = Set.of("read", "inc", "add-and-get");
 
-    /** The number that stands for each name, from -2 downwards. */
+    /** The placeholder number of each process name, from -2 downward. */
     private final Map<String, Integer> names = new HashMap<>();
 
-    /** What stands for the process of this name: a number that was written as text, {@link Operation#NEMESIS}, or a negative one. */
+    /**
+     * Returns the number for a process name: its value if numeric, {@link Operation#NEMESIS}, or a negative
+     * placeholder.
+     */
     int named(Object given) {
         String name = given instanceof Double number && number == Math.rint(number)
                 ? String.valueOf(number.longValue())
@@ -47,7 +51,7 @@ final class Processes {
         return names.computeIfAbsent(name, fresh -> Operation.NEMESIS - 1 - names.size());
     }
 
-    /** Whether this is no number of a process yet. */
+    /** Returns whether the number is a placeholder rather than a real process number. */
     static boolean unusual(int process) {
         return process < Operation.NEMESIS;
     }
@@ -55,7 +59,7 @@ final class Processes {
     /**
      * Returns the operations of a run in the order of events, each with a process, every completion with an invocation.
      *
-     * @throws MalformedHistoryException when it cannot be told which operation was completed
+     * @throws MalformedHistoryException if a completion cannot be matched to its invocation
      */
     List<Operation> settled(List<Operation> operations, HistoryOptions.Order order, Assumptions assumptions) {
         boolean unusual = false;
@@ -80,7 +84,7 @@ final class Processes {
         }
         if (completed && !invoked) {
             assumptions.note(
-                    "the file has no invocations, so the order of operations of different processes was not judged");
+                    "the file has no invocations, so the order of operations of different processes was not checked");
             return invoked(TimeOrder.ofCompletions(all, order, assumptions));
         }
         return ascending && order != HistoryOptions.Order.TIME ? all : TimeOrder.apply(all, order, assumptions);
@@ -129,7 +133,7 @@ final class Processes {
                 operation.declaredErrorKind());
     }
 
-    /** Operations without a process, and which of them are open. */
+    /** Matches operations that have no process, by tracking the pending invocations. */
     private static final class Nameless {
         private final Map<Integer, Operation> open = new LinkedHashMap<>();
         private final Deque<Integer> free = new ArrayDeque<>();
@@ -177,7 +181,7 @@ final class Processes {
                     && fits(invocation.value(), completion.value());
         }
 
-        /** Whether the two differ only in what was not known before. */
+        /** Returns whether the two values differ only in parts that were unknown at invocation. */
         private static boolean fits(@Nullable Object asked, @Nullable Object answered) {
             if (asked == null || answered == null || asked.equals(answered)) {
                 return true;

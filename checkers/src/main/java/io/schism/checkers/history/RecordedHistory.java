@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * A history as it was read from a file.
  *
  * @param history the operations
- * @param dropped what was left out because the file's end is torn, as half a sentence; empty when nothing was
- * @param notes what had to be assumed because the file does not say it, each as one sentence
+ * @param dropped a phrase that describes the torn last line that was dropped; empty if there was none
+ * @param notes the assumptions made while reading, one sentence each
  * @param ambiguity why the history may not be what the file means, with a hint; if present, the verdict is unknown
  * @param initial the initial value of every key according to the file's format, or null
  * @param realTime false if the format records no order between operations of different processes

@@ -3,8 +3,8 @@ package io.schism.checkers.history;
 import java.util.List;
 
 /**
- * When the whole cluster was put back to an old snapshot. From then on it counts its terms and positions anew, so what its nodes said of them before
- * cannot be compared with what they say afterwards. Times are in nanoseconds. Immutable.
+ * The periods in which the whole cluster was restored from a snapshot. A restore resets terms and revisions, so values
+ * from before and after it are not comparable. Times are in nanoseconds. Immutable.
  */
 public record Restores(List<FaultPeriod> periods) {
     private static final String FAMILY = "restore";
@@ -13,20 +13,23 @@ public record Restores(List<FaultPeriod> periods) {
         periods = List.copyOf(periods);
     }
 
-    /** All that a history tells of. */
+    /** Returns the restores that a history records. */
     public static Restores in(History history) {
         return new Restores(FaultPeriod.in(history).stream()
                 .filter(fault -> fault.family().equals(FAMILY))
                 .toList());
     }
 
-    /** Whether one was under way at any time from one moment to another. Nobody knows which side of it an answer from then is on. */
+    /**
+     * Returns whether a restore overlaps the interval. A response in such an interval may predate or follow the
+     * restore.
+     */
     public boolean during(long from, long to) {
         return periods.stream()
                 .anyMatch(restore -> restore.from() <= to && (!restore.healed() || restore.to() >= from));
     }
 
-    /** How many were over at this time. */
+    /** Returns the number of restores completed by the given time. */
     public long before(long time) {
         return periods.stream()
                 .filter(restore -> restore.healed() && restore.to() < time)

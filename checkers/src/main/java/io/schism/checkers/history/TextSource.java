@@ -19,7 +19,7 @@ final class TextSource implements OperationSource {
     private static final Pattern OPERATION =
             Pattern.compile("(?:^|\\s)(\\S+)\\s+:(invoke|ok|fail|info)\\s+:?([^\\s\"(\\[{]+)(?:\\s+(.*))?$");
 
-    /** Begins as an operation does. */
+    /** Matches the start of an operation line. */
     private static final Pattern MEANT = Pattern.compile("^(\\d+|:\\S+)\\s+:?(\\S+)\\s+:.*");
 
     private static final Pattern RUN_ENDS = Pattern.compile(
@@ -74,7 +74,7 @@ final class TextSource implements OperationSource {
         if (!any && line > 0) {
             throw new MalformedHistoryException(
                     name
-                            + " holds no operation; a history has one a line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}");
+                            + " holds no operation; a history has one per line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}");
         }
         return null;
     }

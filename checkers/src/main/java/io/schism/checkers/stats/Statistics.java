@@ -80,7 +80,7 @@ public final class Statistics implements Checker {
         return CheckResult.of(NAME, Verdict.VALID, counted, details);
     }
 
-    /** What became of the operations of one kind. Not thread-safe. */
+    /** The outcomes of one kind of operation. Not thread-safe. */
     static final class Counts {
         private final Histogram latencies = new Histogram(3);
         private final boolean bookkeeping;
@@ -93,7 +93,7 @@ public final class Statistics implements Checker {
             this.bookkeeping = bookkeeping;
         }
 
-        /** An invocation without a completion. */
+        /** Counts an invocation that never completed. */
         void neverCompleted() {
             open++;
         }
@@ -119,7 +119,9 @@ public final class Statistics implements Checker {
             return fail;
         }
 
-        /** Completed with {@code info} or never. */
+        /**
+         * Returns the number of indeterminate operations: those that completed with {@code info} or never completed.
+         */
         long unknown() {
             return info + open;
         }
@@ -132,7 +134,10 @@ public final class Statistics implements Checker {
             latencies.add(other.latencies);
         }
 
-        /** Counts, and quantiles of the latency of what was {@code ok}, in milliseconds, or null when there is none. */
+        /**
+         * Returns the counts and the latency quantiles of {@code ok} operations, in milliseconds (null if there are
+         * none).
+         */
         Map<String, @Nullable Object> details() {
             Map<String, @Nullable Object> details = new LinkedHashMap<>();
             details.put("ok", ok);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Two nodes, process 0 on n1 and process 1 on n2; times in milliseconds. */
+/** Uses two nodes, with process 0 on n1 and process 1 on n2. Times are in milliseconds. */
 class AvailabilityTest {
     private static final Availability BOTH = Availability.ofNodes(List.of("n1", "n2"), 2);
 
@@ -22,7 +22,7 @@ class AvailabilityTest {
 
     @Test
     void downtimeReachesFromTheLastSuccessToTheNext() {
-        // Given successes every 10 ms but from 990 to 1,700
+        // Given a success every 10 ms, except from 990 to 1,700
         reads(0, 0, 990, 10);
         fault(1, "begun", 1_000);
         reads(0, 1_700, 3_000, 10);
@@ -44,8 +44,7 @@ class AvailabilityTest {
 
     @Test
     void whileNoMajorityIsLeftAloneNobodyCanServe() {
-        // Given successes every 10 ms but from 990 to 1,700, during a fault until 1,500 that hits one node of two, or
-        // of three
+        // Given a success every 10 ms, except from 990 to 1,700, and a fault until 1,500 on one of two or three nodes
         reads(0, 0, 990, 10);
         fault(1, "begun", 1_000);
         fault(1, "healed", 1_500);
@@ -83,8 +82,7 @@ class AvailabilityTest {
 
     @Test
     void countsErrorsThatNoFaultExplains() {
-        // Given 50 calls before the fault and 50 long after it, of which one timed out; and errors that belong to the
-        // fault
+        // Given 50 calls before the fault and 50 long after it, one of which timed out, plus errors during the fault
         reads(0, 0, 490, 10);
         fault(1, "begun", 1_000);
         add(1, "read", Type.INVOKE, 1_100);
@@ -98,7 +96,7 @@ class AvailabilityTest {
 
         assertThat((Double) check(BOTH).details().get("errorsWithoutFault")).isEqualTo(0.01);
 
-        // With 99 calls one error says too little
+        // 99 calls are too few for an error rate
         operations.subList(0, 2).clear();
         assertThat(check(BOTH).details()).containsEntry("errorsWithoutFault", null);
     }
@@ -148,7 +146,7 @@ class AvailabilityTest {
 
     @Test
     void tellsReadsAndWritesApart() {
-        // Given reads that go on while writes fail
+        // Given reads that succeed while writes fail
         reads(0, 0, 3_000, 10);
         calls(1, "write", Type.OK, 5, 1_000, 10);
         calls(1, "write", Type.FAIL, 1_005, 2_000, 10);
@@ -214,7 +212,7 @@ class AvailabilityTest {
 
     @Test
     void leavesOutTimesInWhichNobodyAsked() {
-        // Given a pause of five seconds between main part and final reads
+        // Given a pause of five seconds before the final reads
         reads(0, 0, 1_000, 10);
         reads(0, 6_000, 6_100, 10);
         // When
@@ -300,7 +298,7 @@ class AvailabilityTest {
         calls(process, "read", Type.OK, from, to, every);
     }
 
-    /** Begin at {@code from}, {@code from + every}, … up to {@code to}; each takes a millisecond. */
+    /** Adds calls of 1 ms each, starting at {@code from}, {@code from + every}, … up to {@code to}. */
     private void calls(int process, String f, Type type, long from, long to, long every) {
         for (long time = from; time <= to; time += every) {
             add(process, f, Type.INVOKE, time);

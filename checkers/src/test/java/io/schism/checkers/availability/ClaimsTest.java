@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What is said of outages is true when one goes through the run millisecond by millisecond. */
+/** Compares the reported unavailability with a brute-force count over every millisecond of a random run. */
 class ClaimsTest {
     private static final long MILLI = 1_000_000;
 
@@ -75,7 +75,7 @@ class ClaimsTest {
         return fault.from() < millis * MILLI && fault.to() >= millis * MILLI;
     }
 
-    /** Whether the time without a success that ends at this millisecond reaches into the fault. */
+    /** Returns whether the unavailability that ends at this millisecond overlaps the fault. */
     private static boolean touches(History history, String f, FaultPeriod fault, long end) {
         Set<Long> successes = successes(history, f);
         for (long time = end; time > 0; time--) {
@@ -89,7 +89,9 @@ class ClaimsTest {
         return false;
     }
 
-    /** Counts the milliseconds between two successes; those that do not count end a stretch, and idle ones are left out. */
+    /**
+     * Counts the milliseconds between two successes. An excluded millisecond ends a gap, and an idle one is skipped.
+     */
     private static long longest(History history, String f, LongPredicate disturbed, LongPredicate wanted) {
         Set<Long> successes = successes(history, f);
         Set<Long> idle = idle(history);
@@ -139,7 +141,7 @@ class ClaimsTest {
         return idle;
     }
 
-    /** The milliseconds of each second and more in which no client waited for an answer. */
+    /** Returns the milliseconds of every period of at least one second with no request in flight. */
     private static Set<Long> idle(History history) {
         Set<Long> idle = new HashSet<>();
         Set<Integer> open = new HashSet<>();
@@ -157,7 +159,7 @@ class ClaimsTest {
         return idle;
     }
 
-    /** Three clients and up to three faults, with times in which nothing succeeds and others in which nobody asks. */
+    /** Generates a run with three clients, up to three faults, outages and idle periods. */
     private static History history(RandomGenerator random) {
         List<Operation> operations = new ArrayList<>();
         Set<Integer> open = new HashSet<>();

@@ -12,11 +12,11 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Reads every recorded history of the peers, and the same ones in two formats as the same. */
+/** Checks that every history from other tools can be read, and that its EDN and JSON versions are equal. */
 class CorpusReadingTest {
     private static final Path CORPUS = Path.of("..", "..", "shared", "corpus");
 
-    /** A mistake of the source: in Elle's test process 0 invokes twice before it completes, which no client can. */
+    /** A malformed upstream file: in this Elle test, process 0 invokes twice without completing. */
     private static final String NOT_PAIRABLE = "rw-register-checker-test-initial-state.jsonl";
 
     private static List<Path> files(String ending) throws IOException {
@@ -55,7 +55,7 @@ class CorpusReadingTest {
         }
     }
 
-    /** Equal but for index and time, which the translation to JSON made up. */
+    /** Ignores index and time, which the conversion to JSON added. */
     private static int compare(Operation one, Operation other) {
         boolean same = one.process() == other.process()
                 && one.type() == other.type()

@@ -173,7 +173,7 @@ class HistoryReaderTest {
             {"process":0,"f":"read"}                                                                   | h:1:1: the operation has no type
             {"process":0,"process":1,"type":"invoke","f":"read"}                                       | h:1:1: the operation has process twice
             {"process":0,"type":"invoke","f":"read","value":{"a":1,"a":2}}                             | h:1:1: the map has the key a twice
-            [{"process":0,"type":"invoke","f":"read"}] {}                                             | h:1:42: something follows
+            [{"process":0,"type":"invoke","f":"read"}] {}                                             | h:1:42: unexpected content after
             [{"process":0,"type":"invoke","f":"read"}                                                  | not JSON: Unexpected end-of-input
             {"process":0,"type":"invoke","f":"read"}~7                                                 | h:2:1: an operation is expected
             {"process":1,"type":"invoke","f":"read"}~{"process":0,"type":"ok","f":"read"}              | h: operation 1: process 0 completes read which it did not invoke
@@ -183,13 +183,13 @@ class HistoryReaderTest {
             {:process 0, :type :invoke, :f :read}~{:process 0, :type :maybe, :f :read}                 | h:2:1: type (maybe) must be one of
             {:process 0, :type :invoke, :f :read, :value}                                              | h:1:45: not EDN: the map has the key value without a value
             {:process 0, :type :invoke, :f :read, :value {1 2 1 3}}                                    | h:1:1: the map has the key 1 twice
-            {:process 0, :type :invoke, :f :read, :value 1e-}                                          | h:1:1: '1e-' is no number
+            {:process 0, :type :invoke, :f :read, :value 1e-}                                          | h:1:1: '1e-' is not a number
             {:process 0, :type :invoke, :f :read, :value (1 2}                                         | h:1:50: not EDN: '}' stands where ')' is expected
-            {:process 0, :type :invoke, :f :read, :value "1}                                           | not EDN: a text has no end
+            {:process 0, :type :invoke, :f :read, :value "1}                                           | not EDN: unterminated string
             {:process 0, :type :ok, :f :read, :value clojure.lang.LazySeq@7861}                        | h:1:1: it was printed as clojure.lang.LazySeq@7861 instead of its content
-            {:valid? true}                                                                             | h:1:1: this has none of the fields
+            {:valid? true}                                                                             | h:1:1: this object has none of the fields
             [{:process 0, :type :invoke, :f :read}                                                     | h:1:39: the operations end without ]
-            [{:process 0, :type :invoke, :f :read}] 7                                                  | h:1:39: something follows
+            [{:process 0, :type :invoke, :f :read}] 7                                                  | h:1:39: unexpected content after
             {:process 0, :type :invoke, :f :read} :x                                                   | h:1:39: an operation is expected
             """)
     void namesLineAndColumnOfWhatCannotBeRead(String text, String message) {
@@ -206,7 +206,7 @@ class HistoryReaderTest {
 
         assertThatThrownBy(() -> read("h.edn", latin, HistoryOptions.ofDefaults()))
                 .isInstanceOf(MalformedHistoryException.class)
-                .hasMessageContaining("not UTF-8");
+                .hasMessageContaining("invalid UTF-8");
     }
 
     @Test
@@ -216,7 +216,7 @@ class HistoryReaderTest {
         assertThatThrownBy(
                         () -> read("h.jsonl.gz", Arrays.copyOf(whole, whole.length - 12), HistoryOptions.ofDefaults()))
                 .isInstanceOf(MalformedHistoryException.class)
-                .hasMessageContaining("damaged or cut off");
+                .hasMessageContaining("corrupt or truncated");
     }
 
     @Test
@@ -231,9 +231,9 @@ class HistoryReaderTest {
 
             assertThat(read.history().size()).isEqualTo(2);
             assertThat(read.dropped())
-                    .hasValue((length - lastLine) + " bytes of an operation whose writing was cut off, in line 3");
+                    .hasValue((length - lastLine) + " bytes of a partially written operation, in line 3");
             assertThatThrownBy(() -> read("h.jsonl", torn, HistoryOptions.ofDefaults()))
-                    .hasMessageContaining("the last line has no end");
+                    .hasMessageContaining("the last line is incomplete");
         }
         assertThat(read("h.jsonl", Arrays.copyOf(whole, whole.length - 1), tolerant)
                         .history()

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Ten million operations, written line by line into nowhere and read from it: nothing of the file is ever in memory as a whole. */
+/** Streams ten million generated operations through the reader, without ever holding the whole file in memory. */
 @Tag("soak")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class HugeHistoryTest {
     private static final long LINES = 10_000_000;
 
-    /** Lines made as they are read. */
+    /** A stream that generates its lines on demand. */
     private static final class Made extends InputStream {
         private final LongFunction<String> line;
         private byte[] current = new byte[0];

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares with the simple way to read, which has the last word. */
+/** Compares the parallel reader with the sequential reader, which is the reference. */
 class JsonBlocksTest {
     private static final List<String> VALUES = List.of(
             "null",
@@ -36,7 +36,7 @@ class JsonBlocksTest {
     @TempDir
     Path directory;
 
-    /** Sound operations for the most part; each process has one open operation at a time. */
+    /** Generates mostly well-formed operations, with at most one pending operation per process. */
     private static String lines(Random random) {
         StringBuilder text = new StringBuilder();
         int count = 2 * random.nextInt(12);

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LiteralTest {
-    /** A client that sends numbers and returns texts: the sentence must show what is wrong. */
+    /** If a client writes numbers and reads strings, the message must show the difference. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             register    | write 1                | read null              | read "1"             | "1" was never written

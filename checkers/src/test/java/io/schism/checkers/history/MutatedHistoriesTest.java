@@ -9,7 +9,9 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damages sound files: each is read, or there is one line that says where it cannot be. */
+/**
+ * Mutates valid files and checks that each is either read or rejected with a one-line error that gives the location.
+ */
 class MutatedHistoriesTest {
     private static final String ODD = "{}[]()\",:;#_^'\\\n\t @~/<>09aNM-.\u0000\u00ff";
 
@@ -49,7 +51,7 @@ class MutatedHistoriesTest {
         assertThat(read).isPositive();
     }
 
-    /** With one to three places cut out, repeated, or overwritten. */
+    /** Returns a copy with one to three ranges deleted, duplicated or overwritten. */
     private static byte[] damaged(byte[] sound, Random random) {
         StringBuilder text = new StringBuilder(new String(sound, StandardCharsets.ISO_8859_1));
         for (int i = random.nextInt(3); i >= 0; i--) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Files as they lie on people's disks: what no checker uses may be anything, and what the file does not say is assumed only where it is sure. */
+/** Tests real-world files: unused fields may hold anything, and missing data is inferred only when unambiguous. */
 class UnusualHistoriesTest {
     private static RecordedHistory recorded(String name, byte[] bytes) throws IOException {
         return HistoryReader.read(new ByteArrayInputStream(bytes), name, HistoryOptions.ofDefaults());
@@ -29,7 +29,7 @@ class UnusualHistoriesTest {
         return recorded(text).history().operations();
     }
 
-    /** Process, type, f and value of each operation. */
+    /** Returns the process, type, f and value of each operation. */
     private static List<String> words(String text) throws IOException {
         return read(text).stream()
                 .map(operation -> operation.process() + " " + operation.type().word() + " " + operation.f() + " "

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The shortest piece of evidence of a run, told in sentences that can be put into any language. */
+/** Describes a run's shortest counterexample as translatable phrases. */
 final class Counterexample {
     private final RunRecord run;
     private final List<RecordedCall> calls;
@@ -31,7 +31,7 @@ final class Counterexample {
         this.calls = EvidenceCalls.of(evidence.operations(), run.history());
     }
 
-    /** What the checker says where there is no better way to tell it. */
+    /** Returns the shortest description of any evidence, or the checker's reason if no evidence can be described. */
     static List<Phrase> of(RunRecord run) {
         String reason = run.result() == null ? "" : run.result().reason();
         return parts(run.result())
@@ -60,7 +60,7 @@ final class Counterexample {
         };
     }
 
-    /** Somebody was told that the element is there, and somebody who asked later did not find it. */
+    /** Describes an acknowledged add and a later read that lacks the element. */
     private List<Phrase> missing(Object element) {
         Optional<RecordedCall> added = calls.stream()
                 .filter(call -> call.invocation().f().equals("add") && call.outcome() == Operation.Type.OK)
@@ -85,7 +85,8 @@ final class Counterexample {
     }
 
     /**
-     * Where answers carry the version of what they are about: a read with an older version than a write that was confirmed before the question.
+     * Describes a stale read: one that returned an older version than a write acknowledged before the read began.
+     * Requires responses that include a version.
      */
     private List<Phrase> olderVersion() {
         List<RecordedCall> answered = RecordedCall.of(run.history()).stream()
@@ -103,13 +104,13 @@ final class Counterexample {
                                 versioned("saw.written", end(write), write),
                                 versioned("saw.older", read.invocation().time(), read)))
                         .stream())
-                // Version 0 is that of a note nobody has written yet, which says less.
+                // Prefer a read of a written version. Version 0 (never written) is a less instructive example.
                 .min(Comparator.comparing(
                         story -> story.get(1).arguments().get(4).equals(0L)))
                 .orElse(List.of());
     }
 
-    /** Whether the read, which began after the write was confirmed, has an older version than that. */
+    /** Returns whether the read began after the write was acknowledged, yet returned an older version. */
     private static boolean isOlder(RecordedCall read, RecordedCall write) {
         return Objects.equals(write.invocation().key(), read.invocation().key())
                 && end(write) < read.invocation().time()
@@ -121,7 +122,7 @@ final class Counterexample {
         return Phrase.of(key, at(time), client(call), note, node(call), version(call));
     }
 
-    /** -1 when the answer carries none. */
+    /** Returns the version in the call's response, or -1 if there is none. */
     private static long version(RecordedCall call) {
         return call.completion() != null
                         && call.completion().value() instanceof List<?> pair
@@ -131,7 +132,7 @@ final class Counterexample {
                 : -1;
     }
 
-    /** A list has an element twice that a client wanted to append once, while a fault was in force. */
+    /** Describes an element that was appended once during a fault and later appears twice in its list. */
     private List<Phrase> addedTwice() {
         List<RecordedCall> all = RecordedCall.of(run.history());
         for (RecordedCall append : all) {
@@ -226,7 +227,15 @@ final class Counterexample {
         return Objects.requireNonNullElse(call.completion(), call.invocation()).time();
     }
 
-    static String at(long nanos) {
-        return String.format(Locale.ROOT, "%5.1f s", nanos / 1e9);
+    static EventTime at(long nanos) {
+        return new EventTime(nanos);
+    }
+
+    /** A phrase argument that holds the time of an event, in nanoseconds since the start of the run. */
+    record EventTime(long nanos) {
+        @Override
+        public String toString() {
+            return String.format(Locale.ROOT, "%5.1f s", nanos / 1e9);
+        }
     }
 }

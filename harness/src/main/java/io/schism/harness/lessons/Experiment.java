@@ -4,57 +4,57 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Something that is tried in a lesson. Immutable. */
+/** An experiment that a lesson runs to answer a question. Immutable. */
 public sealed interface Experiment {
-    /** What must come of it. If anything else does, the lesson does not pretend. */
+    /** Returns the expected outcome. The lesson reports any other outcome instead of hiding it. */
     Outcome expected();
 
-    /** What can come of an experiment. */
+    /** The outcome of an experiment. */
     enum Outcome {
-        /** Every promise was kept. */
+        /** No guarantee was violated. */
         VALID,
-        /** A promise was broken. */
+        /** A guarantee was violated. */
         INVALID,
         /** After the fault, clients are served by a new leader. */
         NEW_LEADER,
-        /** After the fault, nobody is served any more. */
+        /** After the fault, the cluster is unavailable. */
         NOBODY,
-        /** The leader stays, and nobody notices the fault. */
+        /** The leader does not change, and clients are unaffected. */
         SAME_LEADER,
-        /** Leaders are deposed again and again. */
+        /** The leader changes repeatedly. */
         MANY_LEADERS,
-        /** Nothing happened that answers the question; it may be tried again. */
+        /** The run was inconclusive and may be retried. */
         NOTHING
     }
 
     /**
      * A run on real servers.
      *
-     * @param arguments those of {@code ./schism test}, without seed and directory
-     * @param sign what must have happened, or the run counts for nothing, even if it is valid
+     * @param arguments the arguments of {@code ./schism test}, without the seed and the run directory
+     * @param sign the event that must occur for a valid run to be conclusive
      */
     record OnServers(String arguments, Sign sign, Outcome expected) implements Experiment {}
 
-    /** That a run had an occasion to go wrong. */
+    /** An event that shows that a run exercised the behavior in question. */
     enum Sign {
-        /** Its faults are proven, and that is enough. */
+        /** All faults were verified. No other event is required. */
         FAULTS,
-        /** While a fault was in force, a leader was elected. */
+        /** A leader was elected while a fault was active. */
         NEW_LEADER,
-        /** A change was refused because it came too late. */
+        /** A write was rejected with a conflict. */
         REFUSAL,
-        /** A change got no answer. */
+        /** A request had an indeterminate outcome. */
         SILENCE,
-        /** A server had forgotten changes that somebody wanted to know. */
+        /** A client asked for changes that had been compacted. */
         GAP
     }
 
     /**
-     * A simulated cluster whose leader is n1, and whose links are cut for good after a second. Always ends in the same way.
+     * A deterministic simulation of a cluster led by n1, in which links are cut permanently after one second.
      *
-     * @param preVote whether a node asks around before it starts an election
-     * @param electionTimeout the longest a follower waits for its leader
-     * @param cut the links that no message passes, from the first to the second, such as {@code 1>3}
+     * @param preVote whether nodes use pre-vote
+     * @param electionTimeout the maximum election timeout
+     * @param cut the directed links that drop all messages, such as {@code 1>3} for n1 to n3
      */
     record Simulated(int nodes, boolean preVote, Duration electionTimeout, List<String> cut, Outcome expected)
             implements Experiment {
@@ -62,7 +62,7 @@ public sealed interface Experiment {
             cut = List.copyOf(cut);
         }
 
-        /** Two sides that do not reach each other, such as {@code 12} and {@code 345}. */
+        /** Returns the links to cut for a partition between two sides, such as {@code 12} and {@code 345}. */
         static Simulated split(String side, String other, Outcome expected) {
             List<String> cut = new ArrayList<>();
             for (String one : side.split("")) {
@@ -76,7 +76,7 @@ public sealed interface Experiment {
     }
 
     /**
-     * A few requests to one register, which holds 0 at first. They are written down by hand and judged by the checker of all runs.
+     * A hand-written history of one register with initial value 0, checked by the same checker as real runs.
      *
      * @param requests each {@code CLIENT write VALUE FROM-TO} or {@code CLIENT read VALUE FROM-TO}
      */

@@ -20,11 +20,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What a run on real servers shows to a learner. */
+/** Turns a run on real servers into the outcome and timeline that a lesson shows. */
 public final class Inspection {
     private Inspection() {}
 
-    /** Reads the run. One in which nothing could go wrong, and one that nobody could judge, count as nothing. */
+    /**
+     * Inspects a run. The outcome is {@link Outcome#NOTHING} if the verdict is unknown, or if it is valid but a fault
+     * was not verified or the required event did not occur.
+     */
     public static LessonResult of(OnServers experiment, RunOutcome run) {
         RunRecord record = run.record();
         Optional<Path> report = Optional.of(run.directory().resolve("report.html"));
@@ -47,7 +50,7 @@ public final class Inspection {
         List<Phrase> story = events(record, elected);
         if (verdict == Verdict.INVALID) {
             story.addAll(Counterexample.of(record));
-            story.sort(Comparator.comparing(Inspection::moment));
+            story.sort(Comparator.comparingLong(Inspection::moment));
             return new LessonResult(Outcome.INVALID, story, report);
         }
         if (experiment.sign() == Sign.REFUSAL) {
@@ -79,22 +82,21 @@ public final class Inspection {
         return events;
     }
 
-    /** All that happened at a certain time begins with it; the rest stands below. */
-    private static String moment(Phrase phrase) {
-        String first = phrase.arguments().get(0).toString();
-        return first.endsWith(" s") ? first : "~";
+    /** Returns the time of the phrase's event in nanoseconds. Phrases without a time sort last. */
+    private static long moment(Phrase phrase) {
+        return phrase.arguments().get(0) instanceof Counterexample.EventTime time ? time.nanos() : Long.MAX_VALUE;
     }
 
     private static long count(RunRecord run, Predicate<RecordedCall> which) {
         return RecordedCall.of(run.history()).stream().filter(which).count();
     }
 
-    /** As the workloads bank and lock-fenced say it. */
+    /** Returns whether the call failed with a conflict, as late writes do in the bank and lock-fenced workloads. */
     private static boolean cameTooLate(RecordedCall call) {
         return call.outcome() == Operation.Type.FAIL && call.errorKind() == ErrorKind.CONFLICT;
     }
 
-    /** Who became leader while a proven fault was in force. */
+    /** Returns the leader elections that happened while a verified fault was active. */
     private static List<RoleChange> electedMeanwhile(RunRecord run) {
         return run.roles().stream()
                 .filter(change -> change.role() == Role.LEADER)

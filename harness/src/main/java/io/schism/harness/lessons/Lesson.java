@@ -3,32 +3,32 @@ package io.schism.harness.lessons;
 import java.util.List;
 
 /**
- * A lesson. Its texts are found by its number, those of a scene by the scene's name. Immutable.
+ * A lesson. Texts are looked up by lesson number and scene name. Immutable.
  *
- * @param number as {@code ./schism learn NUMBER} takes it
- * @param seconds about how long it takes to play without thinking, on two cores; 0 when nothing is run
+ * @param number the argument of {@code ./schism learn NUMBER}
+ * @param seconds the approximate running time on two cores, excluding input; 0 if no servers are started
  */
 public record Lesson(int number, int seconds, List<Scene> scenes) {
     public Lesson {
         scenes = List.copyOf(scenes);
     }
 
-    /** A question with choices a, b, c, …, and what answers it. */
+    /** A multiple-choice question (a, b, c, …) and the experiments that answer it. */
     public sealed interface Scene {
-        /** The first part of the keys of its texts. */
+        /** Returns the prefix of this scene's text keys. */
         String name();
 
-        /** The letter of the best choice. */
+        /** Returns the letter of the correct choice. */
         char right();
     }
 
-    /** The learner says what will happen; then it happens. */
+    /** A scene in which the learner predicts the outcome of an experiment. */
     public record Prediction(String name, char right, Experiment experiment) implements Scene {}
 
     /**
-     * The learner chooses what to change, and the first experiment is done again with that change.
+     * A scene in which the learner chooses a fix, and the experiment is repeated with that fix.
      *
-     * @param changes what each choice leads to, in the order of the letters
+     * @param changes the experiment for each choice, in letter order
      */
     public record Remedy(String name, char right, List<Experiment> changes) implements Scene {
         public Remedy {
@@ -40,7 +40,7 @@ public record Lesson(int number, int seconds, List<Scene> scenes) {
         }
     }
 
-    /** How many points can be had: one for each question. */
+    /** Returns the maximum score: one point per question. */
     public int points() {
         return scenes.size();
     }

@@ -11,34 +11,34 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** All lessons. What they say stands in the resources of this package. */
+/** The catalog of lessons. Their texts are in the resources of this package. */
 public final class LessonBook {
     private static final String SERVERS = "--system ratis --nodes 3 ";
 
     /**
-     * The clients of the old leader go on writing to it, each at least once a second. As long as the election time-out is longer than that,
-     * Ratis 3.3.0 does not depose itself.
+     * Each client of the stale leader keeps writing to it at least once a second. Ratis 3.3.0 does not step down as
+     * long as the election timeout is longer than that interval.
      */
     private static final String CUT_LEADER = "--workload versioned-register --rate 100 --concurrency 4n"
             + " --plan builtin:partition-leader --time-limit 11s --set election-timeout=2s --set read=";
 
     private static final String PAUSED_LEADER = SERVERS + "--workload register --rate 50 --concurrency 2n"
             + " --plan builtin:pause-leader-briefly --time-limit 5s --set read=logged";
-    /** One client in three sleeps while it has the lock; among more it would be one in six. */
+    /** Uses three clients, so that one in three pauses while holding the lock. With more, it would be one in six. */
     private static final String LOCK = SERVERS + "--faults none --concurrency 1n --time-limit 10s --workload ";
 
-    /** Too short for the others to elect another leader, but longer than clients wait. */
+    /** The partition is longer than the client timeout, but too short for a new leader to be elected. */
     private static final String LOST_ANSWERS = SERVERS + "--workload append --rate 200 --concurrency 4n"
             + " --plan builtin:partition-leader-briefly --time-limit 5s --set read=logged"
             + " --set heartbeat=900ms --set election-timeout=2s";
 
     private static final String TIMED_LOCK = SERVERS + "--faults none --concurrency 1n --time-limit 8s --workload ";
 
-    /** One client: adds that are refused would take up the entries that the power failure loses. */
+    /** Uses one client, because rejected adds would occupy the log entries that the power failure loses. */
     private static final String POWER_FAILURE = "--workload set --concurrency 1"
             + " --plan builtin:power-failure-while-syncing --time-limit 6s --set flush=";
 
-    /** The one that is cut off misses so much that it gets a snapshot afterwards. */
+    /** The partitioned node falls so far behind that it must catch up from a snapshot. */
     private static final String LONG_CUT = SERVERS + "--plan builtin:long-partition --time-limit 10s"
             + " --set read=logged --set snapshot-threshold=20 --workload ";
 
@@ -48,7 +48,7 @@ public final class LessonBook {
 
     private static final String BANK = SERVERS + "--faults none --time-limit 3s --workload ";
 
-    /** Nobody reaches n3, n4 and n5 any more. */
+    /** Nodes n3, n4 and n5 are permanently unreachable. */
     private static final Simulated THREE_OF_FIVE_LOST = new Simulated(
             5,
             true,
@@ -215,7 +215,7 @@ public final class LessonBook {
 
     private LessonBook() {}
 
-    /** One prediction and one remedy, of which the second is right. */
+    /** Creates a lesson with one prediction and one remedy scene, in which the second remedy is correct. */
     private static Lesson lesson(int number, int seconds, char answer, Experiment shown, Experiment... remedies) {
         return new Lesson(
                 number,
@@ -227,12 +227,12 @@ public final class LessonBook {
         return new Prediction(name, right, new Written(List.of(requests), expected));
     }
 
-    /** Nobody reaches n3, but n3 reaches everybody. */
+    /** Simulates a one-way partition: n3 can send but not receive. */
     private static Simulated deafFollower(boolean preVote, int electionTimeout, Outcome expected) {
         return new Simulated(3, preVote, Duration.ofSeconds(electionTimeout), List.of("1>3", "2>3"), expected);
     }
 
-    /** Each of five reaches its two neighbours only. */
+    /** Simulates a ring of five nodes, each of which reaches only its two neighbors. */
     private static Simulated ring(boolean preVote, int electionTimeout, Outcome expected) {
         List<String> cut = List.of("1>3", "3>1", "1>4", "4>1", "2>4", "4>2", "2>5", "5>2", "3>5", "5>3");
         return new Simulated(5, preVote, Duration.ofSeconds(electionTimeout), cut, expected);
@@ -258,15 +258,15 @@ public final class LessonBook {
         return new OnServers(ANY_NODE + "--faults none --time-limit 6s --set read=" + read, Sign.FAULTS, expected);
     }
 
-    /** In the order of their numbers. */
+    /** Returns all lessons, ordered by number. */
     public static List<Lesson> all() {
         return ALL;
     }
 
     /**
-     * The lesson of this number.
+     * Returns the lesson with the given number.
      *
-     * @throws IllegalArgumentException when there is none; the message names all
+     * @throws IllegalArgumentException if there is no such lesson; the message lists the valid numbers
      */
     public static Lesson numbered(int number) {
         return ALL.stream()

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What came of an experiment. Immutable.
+ * The result of an experiment. Immutable.
  *
- * @param story what there was to see, one sentence each, in order of time
- * @param report the page about the run, if there is one
+ * @param story the observed events in chronological order, one sentence each
+ * @param report the HTML report of the run, if any
  */
 public record LessonResult(Outcome outcome, List<Phrase> story, Optional<Path> report) {
     public LessonResult {
         story = List.copyOf(story);
     }
 
-    /** An observation without a report. */
+    /** Creates a result without a report. */
     static LessonResult of(Outcome outcome, List<Phrase> story) {
         return new LessonResult(outcome, story, Optional.empty());
     }

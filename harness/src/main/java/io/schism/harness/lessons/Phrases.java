@@ -12,11 +12,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What lessons say in one language. The files are {@code LANGUAGE/general.txt} and {@code LANGUAGE/NUMBER.txt}: a line {@code [key]}, then the
- * text, whose paragraphs are apart by an empty line. {@code {0}} stands for the first argument. Immutable.
+ * The lesson texts of one language, loaded from {@code LANGUAGE/general.txt} and {@code LANGUAGE/NUMBER.txt}. Each
+ * entry is a {@code [key]} line followed by its text, with blank lines between paragraphs. {@code {0}} is the
+ * placeholder for the first argument. Immutable.
  */
 public final class Phrases {
-    /** The languages, by their ISO codes; the first is the usual one. */
+    /** The ISO codes of the supported languages. The first is the default. */
     public static final List<String> LANGUAGES = List.of("en", "zh");
 
     private static final Pattern KEY = Pattern.compile("(?m)^\\[([a-z0-9.-]+)]$");
@@ -26,9 +27,9 @@ public final class Phrases {
     private final Map<String, String> texts;
 
     /**
-     * A text that still has to be put into a language.
+     * A text key and its arguments, not yet translated.
      *
-     * @param arguments numbers, names, or phrases again
+     * @param arguments numbers, names, times or nested phrases
      */
     public record Phrase(String key, List<Object> arguments) {
         public Phrase {
@@ -45,12 +46,12 @@ public final class Phrases {
         this.texts = texts;
     }
 
-    /** What is the same in all lessons. */
+    /** Returns the texts shared by all lessons in the given language. */
     public static Phrases in(String language) {
         return new Phrases(language, read(language, "general"));
     }
 
-    /** The same together with the texts of a lesson. */
+    /** Returns these texts plus those of the given lesson. */
     public Phrases of(Lesson lesson) {
         Map<String, String> both = new LinkedHashMap<>(texts);
         both.putAll(read(language, Integer.toString(lesson.number())));
@@ -80,31 +81,31 @@ public final class Phrases {
         }
     }
 
-    /** All keys, for comparisons. */
+    /** Returns all text keys. */
     Set<String> keys() {
         return Set.copyOf(texts.keySet());
     }
 
-    /** The text, with places for its arguments; empty when there is none. */
+    /** Returns the text with its placeholders unexpanded, or an empty string if the key is unknown. */
     String raw(String key) {
         return texts.getOrDefault(key, "");
     }
 
-    /** Whether there is such a text. */
+    /** Returns whether a text exists for the key. */
     public boolean has(String key) {
         return texts.containsKey(key);
     }
 
     /**
-     * The text, with its arguments.
+     * Returns the text with its placeholders replaced by the arguments.
      *
-     * @throws IllegalArgumentException when it is missing
+     * @throws IllegalArgumentException if the key is unknown
      */
     public String say(String key, Object... arguments) {
         return say(Phrase.of(key, arguments));
     }
 
-    /** The same. */
+    /** Returns the text of a phrase with its placeholders replaced. */
     public String say(Phrase phrase) {
         String text = texts.get(phrase.key);
         if (text == null) {

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-/** One lesson, from its first question to its score. Used by one thread, once. */
+/** One playthrough of a lesson, from the first question to the score. Single-use and not thread-safe. */
 public final class Play {
-    /** How often an experiment is tried until it shows what it must. */
+    /** The maximum number of attempts to get an experiment's expected outcome. */
     static final int ATTEMPTS = 4;
 
     private final Lesson lesson;
@@ -26,26 +26,26 @@ public final class Play {
     private int points;
     private boolean asked = true;
 
-    /** Who takes the lesson. */
+    /** The person who takes the lesson. */
     public interface Learner {
         /** Shows some paragraphs. */
         void read(String text);
 
         /**
-         * Waits for an answer, a letter from {@code a} on; empty when nobody is there to be asked.
+         * Waits for the learner's choice, a letter starting at {@code a}. Returns empty in non-interactive mode.
          *
-         * @param choices how many there are
+         * @param choices the number of choices
          */
         Optional<Character> choose(int choices);
     }
 
-    /** Carries out experiments on real servers. */
+    /** Runs experiments on real servers. */
     @FunctionalInterface
     public interface Laboratory {
         /**
-         * Tries it once.
+         * Runs the experiment once.
          *
-         * @param attempt counts from 1, so that each can have a seed of its own
+         * @param attempt the attempt number, starting at 1, so that each attempt can use a different seed
          */
         LessonResult attempt(OnServers experiment, int attempt);
     }
@@ -69,14 +69,14 @@ public final class Play {
     }
 
     /**
-     * How a lesson ended.
+     * The result of a playthrough.
      *
-     * @param shown whether every experiment showed what it must
-     * @param points those that were earned; empty when nobody was asked
+     * @param shown whether every experiment had its expected outcome
+     * @param points the score; empty in non-interactive mode
      */
     public record Result(boolean shown, Optional<Integer> points) {}
 
-    /** Plays it. */
+    /** Plays the lesson. */
     public Result play() {
         tell("introduction");
         for (Scene scene : lesson.scenes()) {
@@ -110,7 +110,7 @@ public final class Play {
         return seen.isPresent();
     }
 
-    /** A change that does not help costs a point, and another may be chosen. */
+    /** Asks for a fix until the learner picks the correct one. Each wrong choice costs a point. */
     private boolean mend(Remedy scene) {
         ChoiceOrder order = shuffle.apply(ChoiceOrder.of(scene, phrases));
         while (true) {
@@ -147,8 +147,8 @@ public final class Play {
     }
 
     /**
-     * Tries until it shows what it must. A run that should have been valid and is not is never tried again: that would make a violation
-     * disappear.
+     * Runs the experiment until it has the expected outcome or the attempts run out. An unexpectedly invalid run is
+     * never retried, because that could hide a violation.
      */
     private Optional<LessonResult> observe(Experiment experiment) {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 
-/** The best score of each lesson, in a file of the user's home. Used by one thread. */
+/** The best score of each lesson, stored in a per-user file. Not thread-safe. */
 public final class Scores {
     private static final TypeReference<TreeMap<Integer, Integer>> POINTS = new TypeReference<>() {};
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -23,19 +23,21 @@ public final class Scores {
         this.file = folder.resolve("learn.json");
     }
 
-    /** Kept in {@code $XDG_STATE_HOME/schism}, or else in {@code ~/.schism}. */
+    /**
+     * Returns the scores stored in {@code $XDG_STATE_HOME/schism}, or in {@code ~/.schism} if that variable is unset.
+     */
     public static Scores of(Map<String, String> environment, Path home) {
         String state = environment.getOrDefault("XDG_STATE_HOME", "");
         return new Scores(state.isEmpty() ? home.resolve(".schism") : Path.of(state, "schism"));
     }
 
-    /** The points of a lesson; empty when it was never played to its end. */
+    /** Returns the best score of a lesson, or empty if it was never completed. */
     public OptionalInt of(Lesson lesson) {
         Integer points = all().get(lesson.number());
         return points == null ? OptionalInt.empty() : OptionalInt.of(points);
     }
 
-    /** Keeps the better of two scores. */
+    /** Records a score if it beats the stored one. */
     public void add(Lesson lesson, int points) {
         Map<Integer, Integer> all = all();
         all.merge(lesson.number(), points, Math::max);
@@ -47,7 +49,7 @@ public final class Scores {
         }
     }
 
-    /** Forgets everything, and the folder if nothing else is in it. */
+    /** Deletes all scores, and their directory if it is then empty. */
     public void reset() {
         try {
             Files.deleteIfExists(file);
@@ -65,7 +67,7 @@ public final class Scores {
         }
     }
 
-    /** A file that cannot be read counts as none: a lost score is not worth an error. */
+    /** Loads the scores. An unreadable file is treated as empty, because a lost score does not justify an error. */
     private Map<Integer, Integer> all() {
         try {
             return Files.exists(file) ? JSON.readValue(file.toFile(), POINTS) : new TreeMap<>();

@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/** Carries out a {@link Simulated} experiment, in no time and always with the same result. */
+/** Runs a {@link Simulated} experiment deterministically, in virtual time. */
 final class SimulatedElections {
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
     private static final Duration BEFORE = Duration.ofSeconds(1);
     private static final Duration AFTER = Duration.ofSeconds(12);
 
-    /** Clients write all the time, so a cluster that serves has served just now. */
+    /** Clients write continuously, so an available cluster always has a recent successful write. */
     private static final Duration JUST_NOW = Duration.ofSeconds(2);
 
     private static final int MOST_LINES = 7;

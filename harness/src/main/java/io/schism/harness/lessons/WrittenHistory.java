@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Has a {@link Written} experiment judged. */
+/** Checks the history of a {@link Written} experiment for linearizability. */
 final class WrittenHistory {
     private WrittenHistory() {}
 

@@ -1,6 +1,7 @@
 /**
- * Lessons on real clusters: {@link io.schism.harness.lessons.LessonBook} has them all, {@link io.schism.harness.lessons.Play} plays one. What a
- * lesson says stands in the resources of this package, once for each language.
+ * Interactive lessons on real clusters. {@link io.schism.harness.lessons.LessonBook} lists them and
+ * {@link io.schism.harness.lessons.Play} plays one. The texts are in this package's resources, one directory per
+ * language.
  */
 @NullMarked
 package io.schism.harness.lessons;

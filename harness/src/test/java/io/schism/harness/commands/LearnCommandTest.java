@@ -44,7 +44,7 @@ class LearnCommandTest {
         assertThat(run.err()).contains("tlh", "en, zh").hasLineCount(1);
     }
 
-    /** The shortest lesson on servers, and one that does not depend on chance. */
+    /** Plays the shortest lesson that uses real servers. Its result does not depend on timing luck. */
     @Test
     @Timeout(300)
     void playsALessonOnServers(@TempDir Path runs) {
@@ -52,11 +52,11 @@ class LearnCommandTest {
 
         assertThat(run.exit()).as(run.out() + run.err()).isZero();
         assertThat(run.out())
-                .contains("INVALID. A promise was broken.")
+                .contains("INVALID. A guarantee was violated.")
                 .containsPattern("Client \\d+ adds up all accounts: \\d+\\. It should be 160\\.")
-                .contains("VALID. Every promise was kept.")
-                .containsPattern("\\d+ changes came too late and were refused");
-        assertThat(run.out().lines()).allMatch(line -> line.length() <= 100 || line.startsWith("Look at it:"));
+                .contains("VALID. No guarantee was violated.")
+                .containsPattern("\\d+ writes came too late and were rejected");
+        assertThat(run.out().lines()).allMatch(line -> line.length() <= 100 || line.startsWith("Report:"));
     }
 
     @Test

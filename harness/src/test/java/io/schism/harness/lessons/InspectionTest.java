@@ -82,13 +82,13 @@ class InspectionTest {
         assertThat(seen.outcome()).isEqualTo(Outcome.INVALID);
         assertThat(seen.story().stream().map(Phrases.in("en")::say))
                 .containsExactly(
-                        "  3.0 s  n1 is cut off from the other servers.",
+                        "  3.0 s  n1 is partitioned from the other servers.",
                         "  4.0 s  n2 is elected leader.",
-                        "  5.1 s  Client 1 changes note 9, through n2. The answer: done, now version 8.",
-                        "  6.0 s  Client 0 asks n1 for note 9. The answer: version 7.");
+                        "  5.1 s  Client 1 changes note 9, through n2. Response: done, now version 8.",
+                        "  6.0 s  Client 0 asks n1 for note 9. Response: version 7.");
     }
 
-    /** A call that takes a tenth of a second and is answered with a version. */
+    /** Records a call that takes 100 ms and returns the given version. */
     private void call(int process, String f, int second, long version, Operation.Type outcome) {
         long begun = second * SECOND;
         operations.add(new Operation(

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every text is there, in every language, with the same arguments. */
+/** Checks that every text exists in every language, with the same placeholders. */
 class PhrasesTest {
     private static final Pattern ARGUMENT = Pattern.compile("\\{\\d}");
 
@@ -45,7 +45,7 @@ class PhrasesTest {
                 .toList());
     }
 
-    /** With every wrong answer before the right one, so that all texts of the lesson are needed. */
+    /** Picks every wrong remedy before the right one, so that the playthrough uses all texts of the lesson. */
     @ParameterizedTest
     @MethodSource("lessons")
     void hasAllThatALessonNeedsAndNothingElse(String language, Lesson lesson) {

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** The frame of all lessons, with runs that end as the test says. */
+/** Tests the flow of a lesson with scripted experiment outcomes. */
 class PlayTest {
     private static final Experiment BROKEN = new OnServers("broken", Sign.FAULTS, Outcome.INVALID);
     private static final Experiment STILL_BROKEN = new OnServers("still broken", Sign.FAULTS, Outcome.INVALID);
@@ -84,7 +84,7 @@ class PlayTest {
         assertThat(read).contains(ENGLISH.say("not-shown", Play.ATTEMPTS)).doesNotContain(ENGLISH.say("right", 'b'));
     }
 
-    /** Otherwise a real violation would be tried away. */
+    /** A retry could hide a real violation. */
     @Test
     void doesNotRepeatAMendedRunThatIsInvalid() {
         Play.Result result = play("bb", Outcome.INVALID, Outcome.INVALID);
@@ -102,7 +102,7 @@ class PlayTest {
         assertThat(tried).containsExactly(BROKEN, MENDED);
     }
 
-    /** Plays with these answers, if any, and runs that end in this order. */
+    /** Plays the lesson with the given answers (empty for non-interactive) and experiment outcomes, in order. */
     private Play.Result play(String answers, Outcome... outcomes) {
         Deque<Outcome> next = new ArrayDeque<>(List.of(outcomes));
         return new Play(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.PrimitiveIterator;
 
-/** A learner whose answers are known; without any, nobody is there to be asked. */
+/** A learner with scripted answers. An empty script means non-interactive mode. */
 final class Scripted implements Play.Learner {
     private final boolean absent;
     private final PrimitiveIterator.OfInt answers;
