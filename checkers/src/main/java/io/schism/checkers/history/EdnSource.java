@@ -80,7 +80,10 @@ final class EdnSource implements OperationSource {
         }
         if (first == EdnParser.END) {
             throw MalformedHistoryException.at(
-                    name, line, column, "the operations end without " + end + "; the file was cut off, or add it");
+                    name,
+                    line,
+                    column,
+                    "the operations end without " + end + "; add it, or check whether the file is truncated");
         }
         if (first != end) {
             return false;

@@ -62,7 +62,7 @@ public final class HistoryReader {
     /**
      * Reads a stream that holds one run to its end, and leaves it open.
      *
-     * @param name what the stream is called in messages; its ending helps to tell the format
+     * @param name the name of the stream in messages; its extension helps to detect the format
      * @throws MalformedHistoryException as {@link #read(Path, HistoryOptions)} does
      */
     public static RecordedHistory read(InputStream in, String name, HistoryOptions options) throws IOException {
@@ -107,7 +107,7 @@ public final class HistoryReader {
     /**
      * Reads the runs in a stream to its end, and leaves it open.
      *
-     * @param name what the stream is called in messages; its ending helps to tell the format
+     * @param name the name of the stream in messages; its extension helps to detect the format
      * @throws MalformedHistoryException when a line cannot be read, or no client could have recorded it
      */
     public static List<RecordedHistory> readRuns(InputStream in, String name, HistoryOptions options)
@@ -196,7 +196,7 @@ public final class HistoryReader {
                 operation.declaredErrorKind());
     }
 
-    /** As UTF-8, or as UTF-16 where the file begins with that mark, as PowerShell writes it. */
+    /** Decodes as UTF-8, or as UTF-16 if the file starts with that byte order mark, as PowerShell's output does. */
     private static Reader text(InputStream in) throws IOException {
         in.mark(2);
         int first = in.read();

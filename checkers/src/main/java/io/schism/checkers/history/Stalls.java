@@ -3,11 +3,12 @@ package io.schism.checkers.history;
 import java.util.List;
 
 /**
- * The periods in which the harness itself did not run, for example after Ctrl-Z or in a long garbage collection. Clients
- * and proxies stop with it, so to the nodes a stall is a partition of every link. It is recorded as a {@link FaultPeriod}
- * that targets all nodes. A stall excuses missed deadlines, never safety violations. Times are in nanoseconds. Immutable.
+ * The periods in which the harness itself did not run, for example after Ctrl-Z or in a long garbage collection.
+ * Clients and proxies stop with it, so to the nodes a stall is a partition of every link. It is recorded as a
+ * {@link FaultPeriod} that targets all nodes. A stall excuses missed deadlines, never safety violations. Times are in
+ * nanoseconds. Immutable.
  *
- * @param periods in order of time; they do not overlap
+ * @param periods the stalls in chronological order; they do not overlap
  */
 public record Stalls(List<FaultPeriod> periods) {
     /** The fault family of a stall, in the history and in {@code faults.jsonl}. */

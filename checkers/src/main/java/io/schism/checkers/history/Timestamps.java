@@ -35,7 +35,7 @@ final class Timestamps {
         }
     }
 
-    /** Remembers the fraction, if any, of the timestamp of the operation at this position. */
+    /** Remembers the fraction, if any, of the timestamp of the operation at this index. */
     void keepFraction(long position, @Nullable Object given) {
         // The parsers return a decimal number as text if it has more digits than a double.
         Object number = given instanceof String text && text.matches("\\d+\\.\\d+") ? Double.valueOf(text) : given;

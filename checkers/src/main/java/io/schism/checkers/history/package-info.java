@@ -1,7 +1,8 @@
 /**
- * The recorded history: {@link io.schism.checkers.history.Operation} is one line of it, {@link io.schism.checkers.history.History}
- * pairs invocations with completions, {@link io.schism.checkers.history.HistoryReader} reads it from files of several formats, and
- * {@link io.schism.checkers.history.OperationJson} writes a line.
+ * Recorded histories. {@link io.schism.checkers.history.Operation} is one event,
+ * {@link io.schism.checkers.history.History} pairs invocations with completions,
+ * {@link io.schism.checkers.history.HistoryReader} reads several file formats, and
+ * {@link io.schism.checkers.history.OperationJson} writes operations as JSON.
  */
 @NullMarked
 package io.schism.checkers.history;

@@ -34,7 +34,9 @@ final class Progress {
     /** Fewer consecutive errors can be chance. */
     private static final int MIN_ERRORS = 5;
 
-    /** The same for failures that may be conflicts or failed preconditions, which are common. */
+    /**
+     * The minimum number of consecutive failures if they may be conflicts or failed preconditions, which are common.
+     */
     private static final int MIN_FAILURES = 50;
 
     /** A kind is rare if it has less than this share of all attempts. */

@@ -314,7 +314,7 @@ class UnusualHistoriesTest {
         for (String open : Arrays.asList("[", "{", "#{", "(", "#_", "^", "'", "#a ")) {
             assertThatThrownBy(() -> read("{:process 0, :spare " + open.repeat(100_000)))
                     .isInstanceOf(MalformedHistoryException.class)
-                    .hasMessageContaining("begins in line 1, column 1");
+                    .hasMessageContaining("begins at line 1, column 1");
         }
     }
 }

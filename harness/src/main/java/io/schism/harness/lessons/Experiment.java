@@ -18,7 +18,7 @@ public sealed interface Experiment {
         /** After the fault, clients are served by a new leader. */
         NEW_LEADER,
         /** After the fault, the cluster is unavailable. */
-        NOBODY,
+        UNAVAILABLE,
         /** The leader does not change, and clients are unaffected. */
         SAME_LEADER,
         /** The leader changes repeatedly. */

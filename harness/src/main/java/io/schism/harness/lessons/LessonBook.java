@@ -56,7 +56,7 @@ public final class LessonBook {
             List.of(
                     "1>3", "1>4", "1>5", "2>3", "2>4", "2>5", "3>1", "3>2", "3>4", "3>5", "4>1", "4>2", "4>3", "4>5",
                     "5>1", "5>2", "5>3", "5>4"),
-            Outcome.NOBODY);
+            Outcome.UNAVAILABLE);
 
     private static final List<Lesson> ALL = List.of(
             new Lesson(
@@ -82,12 +82,12 @@ public final class LessonBook {
                     0,
                     List.of(
                             new Prediction("five", 'b', Simulated.split("12", "345", Outcome.NEW_LEADER)),
-                            new Prediction("four", 'c', Simulated.split("12", "34", Outcome.NOBODY)),
+                            new Prediction("four", 'c', Simulated.split("12", "34", Outcome.UNAVAILABLE)),
                             new Remedy(
                                     "more",
                                     'b',
                                     List.of(
-                                            Simulated.split("123", "456", Outcome.NOBODY),
+                                            Simulated.split("123", "456", Outcome.UNAVAILABLE),
                                             Simulated.split("12", "345", Outcome.NEW_LEADER))))),
             lesson(
                     3,
@@ -119,7 +119,7 @@ public final class LessonBook {
                     pausedLeader("--set heartbeat=20ms --set election-timeout=500ms", true),
                     pausedLeader("--set heartbeat=1s --set election-timeout=4s", false),
                     new Simulated(
-                            3, true, Duration.ofMinutes(10), List.of("1>2", "2>1", "1>3", "3>1"), Outcome.NOBODY)),
+                            3, true, Duration.ofMinutes(10), List.of("1>2", "2>1", "1>3", "3>1"), Outcome.UNAVAILABLE)),
             lesson(
                     7,
                     55,
@@ -168,7 +168,7 @@ public final class LessonBook {
                     List.of(
                             new Prediction("predict", 'b', anyNode("stale", Outcome.INVALID)),
                             new Remedy(
-                                    "mend",
+                                    "fix",
                                     'b',
                                     List.of(
                                             anyNode("stale --set heartbeat=20ms", Outcome.INVALID),
@@ -201,7 +201,7 @@ public final class LessonBook {
                     List.of(
                             new Prediction("predict", 'b', THREE_OF_FIVE_LOST),
                             new Remedy(
-                                    "mend",
+                                    "fix",
                                     'c',
                                     List.of(
                                             THREE_OF_FIVE_LOST,
@@ -220,7 +220,7 @@ public final class LessonBook {
         return new Lesson(
                 number,
                 seconds,
-                List.of(new Prediction("predict", answer, shown), new Remedy("mend", 'b', List.of(remedies))));
+                List.of(new Prediction("predict", answer, shown), new Remedy("fix", 'b', List.of(remedies))));
     }
 
     private static Prediction written(String name, char right, Outcome expected, String... requests) {

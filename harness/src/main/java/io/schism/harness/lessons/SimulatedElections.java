@@ -49,7 +49,7 @@ final class SimulatedElections {
         long leaders = steps.stream().filter(step -> step.kind() == Kind.LEADS).count();
         Outcome outcome = leaders > 2
                 ? Outcome.MANY_LEADERS
-                : !served ? Outcome.NOBODY : leaders == 0 ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
+                : !served ? Outcome.UNAVAILABLE : leaders == 0 ? Outcome.SAME_LEADER : Outcome.NEW_LEADER;
         return LessonResult.of(outcome, story(leaders));
     }
 

@@ -125,7 +125,8 @@ class CheckCommandTest {
         CommandRun check = CommandRun.of("check", run.toString());
 
         assertThat(check.exit()).isEqualTo(1);
-        assertThat(check.out()).contains("left out: 16 bytes of an operation", "in line 5", "duplicate-id");
+        assertThat(check.out())
+                .contains("left out: 16 bytes of a partially written operation", "in line 5", "duplicate-id");
     }
 
     @Test

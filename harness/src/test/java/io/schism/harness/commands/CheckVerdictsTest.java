@@ -111,7 +111,7 @@ class CheckVerdictsTest {
             --model total-queue       | 0 enqueue 1 -> 1; 0 purge nil -> nil; 0 dequeue nil -> nil                     | purge is not an operation of
             --model bank              | 0 read nil -> {0 5}; 0 deposit {:to 0} -> nil; 0 read nil -> {0 6}             | deposit is not an operation of
             --model rw-register --independent | 0 txn [[:w 1 2] [:w 2 2]] -> [[:w 1 2] [:w 2 2]]                       | operation 0 (txn) has the value
-            --model cas-register --independent | 0 write [:a 1] -> [:a 1]; 0 cas [1 2 3 4] -> [1 2 3 4]                | operation 2 (cas) has the value [1, 2, 3, 4], which is no pair
+            --model cas-register --independent | 0 write [:a 1] -> [:a 1]; 0 cas [1 2 3 4] -> [1 2 3 4]                | operation 2 (cas) has the value [1, 2, 3, 4], which is not a [key value] pair
             """)
     void areUnknownWithTheReason(String options, String calls, String reason) throws IOException {
         CommandRun run = check(options, calls);

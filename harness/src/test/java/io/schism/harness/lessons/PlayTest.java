@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 class PlayTest {
     private static final Experiment BROKEN = new OnServers("broken", Sign.FAULTS, Outcome.INVALID);
     private static final Experiment STILL_BROKEN = new OnServers("still broken", Sign.FAULTS, Outcome.INVALID);
-    private static final Experiment MENDED = new OnServers("mended", Sign.FAULTS, Outcome.VALID);
+    private static final Experiment MENDED = new OnServers("fixed", Sign.FAULTS, Outcome.VALID);
     private static final Lesson LESSON = new Lesson(
             3,
             1,
-            List.of(new Prediction("predict", 'b', BROKEN), new Remedy("mend", 'b', List.of(STILL_BROKEN, MENDED))));
+            List.of(new Prediction("predict", 'b', BROKEN), new Remedy("fix", 'b', List.of(STILL_BROKEN, MENDED))));
     private static final Phrases ENGLISH = Phrases.in("en");
 
     private final List<String> read = new ArrayList<>();
