@@ -10,14 +10,15 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what a client of the user's own returns or throws into an outcome. */
+/** Converts the return value or exception of a {@link ClusterClient} to an {@link Outcome}. */
 final class ClientAnswer {
     private ClientAnswer() {}
 
     /**
-     * Does one operation. Only {@link NotAppliedException} is a failure; anything else that is thrown leaves open what happened.
+     * Invokes one operation. Only {@link NotAppliedException} is a definite failure; any other exception makes the
+     * outcome indeterminate.
      *
-     * @param ending from the answer, in the shapes that histories have, to the outcome
+     * @param ending maps the normalized response to the outcome
      */
     static Outcome of(
             ClusterClient client,
@@ -38,7 +39,10 @@ final class ClientAnswer {
         }
     }
 
-    /** Whole numbers as {@link Long} and collections as lists, as histories have them; sets in one order, since equal sets may have several. */
+    /**
+     * Normalizes a response for the history: integers become {@link Long} and collections become lists. Sets are
+     * sorted, because equal sets may iterate in different orders.
+     */
     static @Nullable Object plain(@Nullable Object answer) {
         if (answer instanceof Integer || answer instanceof Short || answer instanceof Byte) {
             return ((Number) answer).longValue();

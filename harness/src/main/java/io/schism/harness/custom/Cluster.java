@@ -3,73 +3,94 @@ package io.schism.harness.custom;
 import java.util.Optional;
 
 /**
- * A system of your own, as a test needs it. Only {@link #start} and {@link #client} must be written; each of the others makes more tests possible.
- * Nodes are called {@code n1}, {@code n2}, … Several threads may call the methods at once. What they throw ends the run, or is reported with the fault.
+ * A user-defined system under test. Only {@link #start} and {@link #client} are required; the other methods enable
+ * faults.
+ *
+ * <p>Nodes are named {@code n1}, {@code n2}, and so on. Implementations must be thread-safe. An exception either ends
+ * the run or is reported with the fault that caused it.
  */
 public interface Cluster {
-    /** Starts all nodes. Returns when they run; {@link #ready} says when they serve. */
+    /** Starts all nodes and returns once they are running. The harness then polls {@link #ready}. */
     void start() throws Exception;
 
-    /** A new client, not open yet. Each process of a run gets one of its own. */
+    /** Returns a new, unopened client. Each logical process of a run gets its own client. */
     ClusterClient client();
 
-    /** What this machine lacks to run it, such as a container engine; then tests are skipped with this reason. Empty by default. */
+    /**
+     * Returns the reason why the cluster cannot run on this machine, such as a missing container engine. Tests are
+     * skipped with this reason. Empty by default.
+     */
     default Optional<String> missing() {
         return Optional.empty();
     }
 
-    /** How many nodes there are; 1 by default. */
+    /** Returns the number of nodes; 1 by default. */
     default int nodes() {
         return 1;
     }
 
-    /** Ends all nodes and removes what they left; nothing by default. */
+    /** Stops all nodes and removes their data. Does nothing by default. */
     default void stop() throws Exception {}
 
     /**
-     * Whether this node serves, asked of the node itself; true by default. It proves faults too: a node that is ready after {@link #kill} was not killed.
-     * So write it whenever you write {@code kill} or {@code pause}. An answer that takes longer than a second counts as no.
+     * Checks whether a node serves requests; true by default. Implementations should query the node itself.
+     *
+     * <p>This method also verifies faults: a node that is ready after {@link #kill} was not killed. It is therefore
+     * required for {@code kill} and {@code pause}. A call that takes longer than a second counts as false.
      */
     default boolean ready(String node) throws Exception {
         return true;
     }
 
-    /** The node that leads, for faults that aim at it; empty by default. */
+    /** Returns the current leader, for faults that target it. Empty by default. */
     default Optional<String> leader() throws Exception {
         return Optional.empty();
     }
 
-    /** Ends a node at once, as a crash does; needed for the fault {@code kill}. */
+    /** Kills a node without a graceful shutdown. Required for the {@code kill} fault. */
     default void kill(String node) throws Exception {
         throw new UnsupportedOperationException("kill");
     }
 
-    /** Starts a node that was killed, with what its disk has kept. */
+    /** Restarts a killed node with the data on its disk. */
     default void restart(String node) throws Exception {
         throw new UnsupportedOperationException("restart");
     }
 
-    /** Stops a node without its noticing; needed for the fault {@code pause}. */
+    /** Suspends a node, as SIGSTOP does. Required for the {@code pause} fault. */
     default void pause(String node) throws Exception {
         throw new UnsupportedOperationException("pause");
     }
 
-    /** Lets a paused node go on. */
+    /** Resumes a paused node. */
     default void resume(String node) throws Exception {
         throw new UnsupportedOperationException("resume");
     }
 
-    /** From now on, loses all that one node sends to another; needed for the fault {@code partition}. */
+    /** Drops all messages from one node to another until {@link #heal}. Required for the {@code partition} fault. */
     default void cut(String from, String to) throws Exception {
         throw new UnsupportedOperationException("cut");
     }
 
-    /** Lets messages from one node to another pass again. If it throws, it is retried for up to a minute. */
-    default void mend(String from, String to) throws Exception {
-        throw new UnsupportedOperationException("mend");
+    /** Restores the link from one node to another after a {@link #cut}. If this method throws, it is retried for up to a minute. */
+    default void heal(String from, String to) throws Exception {
+        mend(from, to);
     }
 
-    /** How many messages from one node to another were lost by {@link #cut} since the start. It proves the fault: a cut that loses nothing tests nothing. */
+    /**
+     * Former name of {@link #heal}, which calls this method unless it is overridden.
+     *
+     * @deprecated override {@link #heal} instead
+     */
+    @Deprecated
+    default void mend(String from, String to) throws Exception {
+        throw new UnsupportedOperationException("heal");
+    }
+
+    /**
+     * Returns how many messages from one node to another {@link #cut} has dropped since the cluster started. A
+     * partition is verified only if this count increases.
+     */
     default long lost(String from, String to) {
         throw new UnsupportedOperationException("lost");
     }

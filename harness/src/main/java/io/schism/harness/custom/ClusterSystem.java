@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** A cluster of the user's own in one run, whoever starts its nodes. */
+/** Adapts a user-defined {@link Cluster} to {@link TestedSystem} for one run. */
 interface ClusterSystem extends TestedSystem {
-    /** The user's code. */
+    /** Returns the user's implementation. */
     Cluster cluster();
 
     @Override
@@ -33,7 +33,7 @@ interface ClusterSystem extends TestedSystem {
         return CustomNodes.answer(() -> cluster().ready(node.name()), deadline).orElse(false);
     }
 
-    /** The leader that the user's code names; empty where it names none of these nodes. */
+    /** Returns the leader that the cluster reports, or empty if it is not one of the given nodes. */
     default Optional<Node> named(List<Node> nodes, Duration deadline) {
         return CustomNodes.answer(cluster()::leader, deadline)
                 .flatMap(leader -> leader)
@@ -41,7 +41,7 @@ interface ClusterSystem extends TestedSystem {
                 .filter(nodes::contains);
     }
 
-    /** Stands for a leader where nobody says who leads. */
+    /** Returns the first ready node, which substitutes for the leader if the cluster reports none. */
     default Optional<Node> firstReady(Environment environment, Duration deadline) {
         return environment.nodes().stream()
                 .filter(node -> healthy(environment, node, deadline))
@@ -72,7 +72,7 @@ interface ClusterSystem extends TestedSystem {
             try {
                 client.close();
             } catch (Exception e) {
-                // The run is over for this client, and whatever it recorded stands.
+                // A failure to close does not affect the operations that the client has recorded.
             }
         };
         return new AbilitySession(closing, client);

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Random;
 
 /**
- * One test of your own system.
+ * Configures and runs one test of a user-defined {@link Cluster}.
  *
  * <pre>{@code
  * ClusterTest.of(new MyCluster())
@@ -25,8 +25,8 @@ import java.util.Random;
  *         .verify();
  * }</pre>
  *
- * <p>By default: workload {@code register}, no faults, 10 s, 4 processes a node, 100 operations a second, a new seed each time, runs kept in
- * {@code target/schism}. Used by one thread.
+ * <p>The defaults are the {@code register} workload, no faults, a time limit of 10 s, 4 processes per node, 100
+ * operations per second, a random seed, and run directories under {@code target/schism}. Not thread-safe.
  */
 public final class ClusterTest {
     private static final int SEEDS = 1_000_000;
@@ -46,14 +46,14 @@ public final class ClusterTest {
         this.cluster = Objects.requireNonNull(cluster, "cluster");
     }
 
-    /** A test of this cluster, which is started for it and stopped after it. */
+    /** Creates a test that starts the cluster before the run and stops it afterwards. */
     public static ClusterTest of(Cluster cluster) {
         return new ClusterTest(cluster);
     }
 
     /**
-     * What clients do and what the system promises: {@code register}, {@code set}, {@code counter}, {@code append}, {@code wr}, {@code unique-ids} or {@code fencing}.
-     * {@link ClusterClient} says what each asks of a client.
+     * Selects the workload: {@code register}, {@code set}, {@code counter}, {@code append}, {@code wr},
+     * {@code unique-ids} or {@code fencing}. {@link ClusterClient} lists the operations of each.
      *
      * @throws IllegalArgumentException for any other name
      */
@@ -63,11 +63,14 @@ public final class ClusterTest {
     }
 
     /**
-     * Judges the system by an ordinary class: every answer must be one that an object of this class could give, were all calls made one after the other.
-     * Its public methods are the operations. Their arguments may be {@code long}, {@code int}, {@code boolean} or {@code String}; the class needs a constructor
-     * without arguments, {@code equals} and {@code hashCode}. Each key is an object of its own.
+     * Checks linearizability against a plain Java class that serves as the sequential specification. Each key is a
+     * separate instance.
      *
-     * @throws IllegalArgumentException when the class cannot be used, in one line that says why
+     * <p>The public methods of the class are the operations. Their parameters may be {@code long}, {@code int},
+     * {@code boolean} or {@code String}. The class needs a no-argument constructor, {@code equals} and
+     * {@code hashCode}.
+     *
+     * @throws IllegalArgumentException if the class does not meet these requirements
      */
     public ClusterTest specification(Class<?> sequential) {
         this.specification = Specification.of(sequential);
@@ -75,61 +78,62 @@ public final class ClusterTest {
     }
 
     /**
-     * Which faults to inject: for a {@link ProcessCluster} any of {@code ./schism test --faults}, otherwise {@code kill}, {@code pause} and {@code partition}, as
-     * far as the cluster has the methods for them.
+     * Selects the faults to inject. A {@link ProcessCluster} supports everything that {@code ./schism test --faults}
+     * accepts. Other clusters support {@code kill}, {@code pause} and {@code partition} if they implement the required
+     * methods.
      *
-     * @throws IllegalArgumentException for any other, and when the cluster lacks a method, in one line that names it
+     * @throws IllegalArgumentException if a fault is unsupported or a required method is not implemented
      */
     public ClusterTest faults(String... names) {
         options.faults(CustomFaults.checked(cluster, List.of(names)));
         return this;
     }
 
-    /** Gives one of the {@link ProcessCluster#settings} another value. The run refuses a name that is not among them. */
+    /** Overrides one of the {@link ProcessCluster#settings}. The run rejects unknown names. */
     public ClusterTest set(String name, String value) {
         settings.put(name, value);
         return this;
     }
 
-    /** Mean time between the beginnings of two faults. */
+    /** Sets the mean time between the starts of two consecutive faults. */
     public ClusterTest faultInterval(Duration interval) {
         options.faultInterval(interval);
         return this;
     }
 
-    /** How long clients go on. */
+    /** Sets how long clients issue operations. */
     public ClusterTest timeLimit(Duration limit) {
         this.timeLimit = limit;
         return this;
     }
 
-    /** Operations a second of all clients together; 0 for as fast as it goes. */
+    /** Sets the total rate of all clients in operations per second; 0 means no limit. */
     public ClusterTest rate(double perSecond) {
         options.rate(perSecond);
         return this;
     }
 
-    /** Where chance comes from. An equal seed gives equal operations and faults; their timing still varies. */
+    /** Sets the random seed. The same seed generates the same operations and faults, but their timing varies. */
     public ClusterTest seed(long value) {
         this.seed = value;
         return this;
     }
 
-    /** Where runs are kept, each with its history and report. */
+    /** Sets the directory that stores the history and report of each run. */
     public ClusterTest runs(Path directory) {
         options.runs(directory);
         return this;
     }
 
-    /** The cluster runs already, and is neither started nor stopped. */
+    /** Declares that the cluster is already running, so the test neither starts nor stops it. */
     public ClusterTest running() {
         this.runs = true;
         return this;
     }
 
-    /** Runs the test and returns what came of it. */
+    /** Runs the test and returns its outcome, whatever the verdict. */
     public RunOutcome run() {
-        // A cluster that goes on running has the keys of earlier runs, perhaps of the same seed.
+        // A long-running cluster still holds the keys of earlier runs, which may have used the same seed.
         String prefix = "run" + seed + "." + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
         CustomType system = CustomType.of(cluster, List.of(specification.workload(prefix)), runs);
         return new TestRun(
@@ -144,9 +148,9 @@ public final class ClusterTest {
     }
 
     /**
-     * Runs the test.
+     * Runs the test and asserts that the verdict is valid.
      *
-     * @throws AssertionError when the system broke its promise, with the counterexample; also when nobody can say whether it did
+     * @throws AssertionError if the verdict is invalid (the message contains the counterexample) or unknown
      */
     public RunOutcome verify() {
         RunOutcome outcome = run();
@@ -156,7 +160,10 @@ public final class ClusterTest {
         return outcome;
     }
 
-    /** The verdict with its counterexample, the seed and the path of the report, as a message of several lines. Of a run without one, all there is to say. */
+    /**
+     * Returns a multi-line summary of the outcome: the verdict, any counterexample, the seed and the path of the
+     * report.
+     */
     public static String explanation(RunOutcome outcome) {
         return ConsoleSummary.ofFailure(
                 outcome.record(), outcome.directory().toAbsolutePath().toString());

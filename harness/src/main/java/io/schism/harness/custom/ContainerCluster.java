@@ -11,13 +11,13 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.lifecycle.Startables;
 
 /**
- * A cluster whose nodes are containers of Testcontainers; the first is {@code n1}. It can kill, restart and pause them. Only {@link #client} must be
- * written; it finds a node by {@link #address}.
+ * A cluster of Testcontainers containers that supports the {@code kill} and {@code pause} faults. The first container
+ * is {@code n1}. Subclasses implement only {@link #client}, using {@link #address} to locate nodes.
  */
 public abstract class ContainerCluster implements Cluster {
     private final List<? extends GenericContainer<?>> containers;
 
-    /** Nodes that are not started yet. */
+    /** Creates a cluster from containers that have not been started. */
     protected ContainerCluster(List<? extends GenericContainer<?>> containers) {
         this.containers = List.copyOf(containers);
     }
@@ -44,7 +44,7 @@ public abstract class ContainerCluster implements Cluster {
         containers.forEach(GenericContainer::stop);
     }
 
-    /** {@code host:port} at which a port of a node is reached now; a node that was restarted has another than before. */
+    /** Returns the {@code host:port} to which a container port is currently mapped. A restart changes the mapping. */
     public String address(String node, int port) {
         Binding[] bindings = engine().inspectContainerCmd(container(node).getContainerId())
                 .exec()
@@ -58,7 +58,9 @@ public abstract class ContainerCluster implements Cluster {
         return container(node).getHost() + ":" + bindings[0].getHostPortSpec();
     }
 
-    /** Whether the container runs, as the engine says. Ask the software in it too when it takes long to start. */
+    /**
+     * Checks that the container is running and not paused. Override this method to probe software that starts slowly.
+     */
     @Override
     public boolean ready(String node) throws Exception {
         ContainerState state = engine().inspectContainerCmd(container(node).getContainerId())

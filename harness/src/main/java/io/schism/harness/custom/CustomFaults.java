@@ -9,24 +9,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which faults a cluster can have, told from the methods that it implements. */
+/** Derives the faults that a cluster supports from the methods that it implements. */
 final class CustomFaults {
-    /** By fault, the methods of {@link Cluster} that it calls and that prove it. */
+    /** The {@link Cluster} methods that inject, heal and verify each fault. */
     private static final Map<String, List<String>> METHODS = Map.of(
             "kill", List.of("kill", "restart", "ready"),
             "pause", List.of("pause", "resume", "ready"),
-            "partition", List.of("cut", "mend", "lost"));
+            "partition", List.of("cut", "heal", "lost"));
+
+    /** The deprecated name of {@link Cluster#heal}, which existing plug-ins still override. */
+    private static final String HEAL_ALIAS = "mend";
 
     private CustomFaults() {}
 
     /**
-     * The faults as {@code --faults} takes them.
+     * Validates fault names and returns them in the syntax of {@code --faults}.
      *
-     * @throws IllegalArgumentException when one cannot be had, in one line with the mend
+     * @throws IllegalArgumentException if the cluster does not support one of the faults
      */
     static String checked(Cluster cluster, List<String> names) {
         if (cluster instanceof ProcessCluster) {
-            return names.isEmpty() ? "none" : String.join(",", names); // the local environment has them all
+            return names.isEmpty() ? "none" : String.join(",", names); // the local environment supports every fault
         }
         List<String> chosen = new ArrayList<>();
         for (String name : names) {
@@ -48,7 +51,7 @@ final class CustomFaults {
         return chosen.isEmpty() ? "none" : String.join(",", chosen);
     }
 
-    /** All faults for which the cluster has the methods, as {@code --faults} takes them. */
+    /** Returns all faults that the cluster supports, in the syntax of {@code --faults}. */
     static String possible(Cluster cluster) {
         return checked(
                 cluster,
@@ -60,9 +63,9 @@ final class CustomFaults {
     }
 
     /**
-     * Which of these methods the cluster lacks, as a reason to leave a fault out; empty when it has them all.
+     * Returns the reason to skip a fault that needs these methods, or empty if the cluster implements them all.
      *
-     * @param leader whether the cluster must say who leads, too
+     * @param leader whether the fault also needs the cluster to report its leader
      */
     static Optional<String> missing(ProcessCluster cluster, boolean leader, String... methods) {
         List<String> missing = new ArrayList<>(List.of(methods));
@@ -84,7 +87,7 @@ final class CustomFaults {
     static void refuseIgnoredOverrides(ProcessCluster cluster) {
         List<String> ignored = Arrays.stream(Cluster.class.getMethods())
                 .filter(method -> !method.getName().equals("ready"))
-                .filter(method -> METHODS.values().stream().anyMatch(names -> names.contains(method.getName())))
+                .filter(method -> METHODS.values().stream().anyMatch(names -> names.contains(canonicalName(method))))
                 .filter(method -> overrides(cluster, method))
                 .map(Method::getName)
                 .sorted()
@@ -105,12 +108,16 @@ final class CustomFaults {
 
     private static boolean implemented(Cluster cluster, String method) {
         return Arrays.stream(cluster.getClass().getMethods())
-                .anyMatch(each -> each.getName().equals(method)
+                .anyMatch(each -> canonicalName(each).equals(method)
                         && each.getDeclaringClass() != Cluster.class
                         && each.getDeclaringClass() != ProcessCluster.class);
     }
 
-    /** All shapes but those that cut clients off: nobody but the clients themselves could do that here. */
+    private static String canonicalName(Method method) {
+        return method.getName().equals(HEAL_ALIAS) ? "heal" : method.getName();
+    }
+
+    /** Returns the partition shapes between nodes. The harness cannot partition user-defined clients. */
     private static List<String> betweenNodes() {
         return FaultCatalog.standard().family("partition").variants().stream()
                 .map(variant -> variant.name())

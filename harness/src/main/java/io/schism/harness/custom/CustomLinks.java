@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Cuts links as the cluster says. A link on which several cuts lie is mended with the last of them. */
+/** Partitions links through {@link Cluster#cut}. Cuts are reference-counted, so a link heals with its last cut. */
 final class CustomLinks implements NetworkControl {
     private final Cluster cluster;
     private final Map<Link, Integer> cuts = new HashMap<>();
@@ -34,7 +34,7 @@ final class CustomLinks implements NetworkControl {
         long before = lost(links);
         try {
             for (Link link : links) {
-                held.add(link); // counted from here on, so a cut that fails is taken back, too
+                held.add(link); // added first, so that a failed cut is also rolled back
                 if (cuts.merge(link, 1, Integer::sum) == 1) {
                     CustomNodes.carryOut(
                             "cut(" + link + ")",
@@ -82,8 +82,8 @@ final class CustomLinks implements NetworkControl {
     private void release(Link link) {
         if (cuts.getOrDefault(link, 0) == 1) {
             CustomNodes.carryOut(
-                    "mend(" + link + ")",
-                    () -> cluster.mend(link.from().name(), link.to().name()));
+                    "heal(" + link + ")",
+                    () -> cluster.heal(link.from().name(), link.to().name()));
         }
         cuts.merge(link, -1, Integer::sum);
     }

@@ -27,24 +27,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
-/** The nodes of a cluster of the user's own, which starts and stops them itself. Whether a fault took hold is asked of the node, not remembered. */
+/** The environment of a cluster that starts and stops its own nodes. Faults are verified by probing the node. */
 final class CustomNodes implements Environment, ProcessControl {
     private static final Duration QUESTION = Duration.ofSeconds(1);
 
     private final Cluster cluster;
-    /** Whether the cluster runs already, and is neither started nor stopped. */
+    /** Whether the cluster is already running and must be neither started nor stopped. */
     private final boolean runs;
 
     private final List<Node> nodes;
     private final NetworkControl network;
-    /** What was last asked of a node; RUNNING when nothing was. */
+    /** The state last requested for each node; absent means RUNNING. */
     private final Map<Node, State> wanted = new ConcurrentHashMap<>();
-    /** How often a node was started, in place of a process identifier. */
+    /** The start count of each node, which substitutes for a PID. */
     private final Map<Node, Long> starts = new ConcurrentHashMap<>();
     /** Why the last restart of a node failed; absent once one has succeeded. */
     private final Map<Node, String> restartErrors = new ConcurrentHashMap<>();
 
-    /** Daemons, because a paused node may keep a question for ever. */
+    /** Uses daemon threads, because a call to a paused node may block forever. */
     private static final ExecutorService QUESTIONS = Executors.newCachedThreadPool(DaemonThread.named("schism-ready"));
 
     CustomNodes(Cluster cluster, boolean runs) {
@@ -56,7 +56,7 @@ final class CustomNodes implements Environment, ProcessControl {
         this.network = new CustomLinks(cluster);
     }
 
-    /** A step of the user's code, whose exceptions are faults that did not work. */
+    /** A call into user code. An exception means that the fault failed. */
     interface Step {
         void run() throws Exception;
     }
@@ -76,19 +76,19 @@ final class CustomNodes implements Environment, ProcessControl {
         return answer(() -> cluster.ready(node.name()), deadline).orElse(false);
     }
 
-    /** What the user's code answers within the deadline; empty when it does not, or throws. */
+    /** Calls user code and returns its result, or empty if it throws or times out. */
     static <T> Optional<T> answer(Callable<T> question, Duration deadline) {
         try {
             return Optional.ofNullable(ask(question, deadline));
         } catch (StoreException silent) {
-            return Optional.empty(); // dead, paused or cut off: it says nothing
+            return Optional.empty(); // the node is dead, paused or partitioned
         }
     }
 
     /**
-     * What the user's code answers.
+     * Calls user code with a timeout.
      *
-     * @throws StoreException when it does not within the deadline, or throws
+     * @throws StoreException if the call throws or times out
      */
     static <T> T ask(Callable<T> question, Duration deadline) {
         Future<T> answer = QUESTIONS.submit(question);
@@ -155,7 +155,9 @@ final class CustomNodes implements Environment, ProcessControl {
         return Optional.empty();
     }
 
-    /** Only the user knows where the log is, so this returns what {@link Cluster#restart} or {@link Cluster#ready} threw. */
+    /**
+     * Returns the exception from {@link Cluster#restart} or {@link Cluster#ready}, because the log location is unknown.
+     */
     @Override
     public String logTail(Node node, int lines) {
         String restartError = restartErrors.get(node);

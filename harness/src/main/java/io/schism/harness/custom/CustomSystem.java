@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A cluster that starts its nodes itself, so it has an environment of its own. */
+/** A cluster that starts its own nodes and therefore provides its own environment. */
 record CustomSystem(String name, Cluster cluster, CustomNodes nodes) implements ClusterSystem {
-    /** {@code runs} says whether it runs already, and is neither started nor stopped. */
+    /** Creates the system. If {@code runs} is true, the cluster is neither started nor stopped. */
     CustomSystem(String name, Cluster cluster, boolean runs) {
         this(name, cluster, new CustomNodes(cluster, runs));
     }

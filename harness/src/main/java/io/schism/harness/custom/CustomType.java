@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A cluster of the user's own as a type of system.
+ * Adapts a user-defined cluster to {@link SystemType}.
  *
- * @param runs whether it runs already, and is neither started nor stopped
+ * @param runs whether the cluster is already running and must be neither started nor stopped
  */
 record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads, boolean runs) implements SystemType {
-    /** Named after its class. */
+    /** Creates a system type that is named after the cluster's class. */
     static CustomType of(Cluster cluster, List<SessionWorkload> workloads, boolean runs) {
         String name = cluster.getClass().getSimpleName();
         return new CustomType(name.isEmpty() ? "your cluster" : name, cluster, workloads, runs);
@@ -39,7 +39,7 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
                         .toList();
     }
 
-    /** Nobody knows which other operations its client can do. */
+    /** Returns only the first workload, because the client may not support the operations of the others. */
     @Override
     public List<SessionWorkload> nightlyWorkloads() {
         return workloads.subList(0, 1);

@@ -16,9 +16,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Takes locks of a user's system and checks that their numbers can serve as fencing tokens.
+ * Acquires locks in a user-defined system and checks that their tokens are valid fencing tokens.
  *
- * @param prefix what the names of this run's locks begin with
+ * @param prefix the prefix of this run's lock names
  */
 record FencingWorkload(String prefix) implements SessionWorkload {
     static final String NAME = "fencing";
@@ -47,7 +47,7 @@ record FencingWorkload(String prefix) implements SessionWorkload {
         return List.of(ClusterClient.class);
     }
 
-    /** Clients take a lock one after the other, so more would only wait. */
+    /** Returns a low rate: lock acquisitions are serialized, so extra requests would only queue. */
     @Override
     public double usualRate() {
         return 20;

@@ -19,7 +19,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds in the logs of nodes who leads, by patterns of the user's. Safe for several threads. */
+/** Finds the leader by matching user-supplied patterns against node logs. Thread-safe. */
 final class LoggedRoles {
     private static final String TERM = "term";
     private static final int MOST_BYTES = 1 << 24;
@@ -29,9 +29,9 @@ final class LoggedRoles {
     private @Nullable Environment environment;
 
     /**
-     * Patterns by the word for the role.
+     * Compiles the patterns, which are keyed by role name.
      *
-     * @throws IllegalArgumentException for another word, and for a pattern without the group {@code term}, in one line
+     * @throws IllegalArgumentException if a role name is unknown or a pattern has no {@code term} group
      */
     LoggedRoles(Map<String, String> byWord) {
         byWord.forEach((word, pattern) -> {
@@ -62,7 +62,7 @@ final class LoggedRoles {
         return Optional.empty();
     }
 
-    /** Forgets the role of a dead node that is about to start: it leads only if it is elected again. */
+    /** Clears the role of a node that is about to restart, so that it counts as leader only after a new election. */
     synchronized void starts(Node node) {
         Log log = logs.get(node);
         if (log != null && environment != null) {
@@ -71,7 +71,7 @@ final class LoggedRoles {
         }
     }
 
-    /** The living one of these nodes that became leader last, in the highest term, and took no other role since. */
+    /** Returns the live node whose last logged role is leader. If there are several, the highest term wins. */
     synchronized Optional<Node> leader(Environment environment, List<Node> nodes) {
         this.environment = environment;
         Optional<Node> leader = Optional.empty();
@@ -93,7 +93,7 @@ final class LoggedRoles {
         return leader;
     }
 
-    /** A log as far as it was read, which may be long. */
+    /** The read offset and last role of one log, so that long logs are read incrementally. */
     private final class Log {
         private long read;
         private @Nullable RoleTaken last;

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** A workload of Schism whose operations a client of the user's own does: same generator, same checkers. */
+/** Runs a built-in workload, with its generator and checkers, through a user-defined client. */
 record NamedWorkload(SessionWorkload original, String prefix) implements DerivedWorkload {
     private static final String TRANSACTION = "txn";
     private static final String COMPARE_AND_SET = "cas";
@@ -35,7 +35,7 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
 
     @Override
     public List<Checker> checkers(CheckerOptions options) {
-        // The identifiers of Schism's own clients also grow; nobody else's need to.
+        // Built-in clients generate increasing IDs, but user-defined systems only have to make them unique.
         return original instanceof UniqueIdsWorkload ? List.of(new UniqueIds()) : original.checkers(options);
     }
 
@@ -51,7 +51,7 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
 
             @Override
             public boolean readOnly(Operation invocation) {
-                return false; // even a read may have come half-way; the client says when it is sure
+                return false; // only the client can declare a definite failure
             }
         };
     }
@@ -96,7 +96,7 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
         return Outcome.ok(ANSWERED.contains(invocation.f()) ? answer : invocation.value());
     }
 
-    /** The transaction with what its reads have found. */
+    /** Returns the transaction with the results of its reads filled in. */
     private static List<Object> filled(List<List<?>> steps, @Nullable Object answer) {
         if (!(answer instanceof List<?> found) || found.size() != steps.size()) {
             throw new IllegalArgumentException(

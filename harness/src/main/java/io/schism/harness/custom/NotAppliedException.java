@@ -1,18 +1,21 @@
 package io.schism.harness.custom;
 
 /**
- * An operation that certainly had no effect and never will have. Throw it only when that is sure. A time-out is not sure: the request may still be
- * carried out. Saying so wrongly makes a right system look broken.
+ * Signals that an operation definitely did not and will not take effect. Never throw it for a timeout: the request may
+ * still be applied, and a correct system would then be reported as invalid.
  *
- * <p>There are two reasons, and reports tell them apart. Made with {@code new}, it says that no node served the operation: the connection was refused, the
- * node does not lead or is overloaded. {@link #refused} says that a node did serve it, and answered no.
+ * <p>Reports distinguish two cases. The constructor means <em>unavailable</em>: the connection was refused, or the node
+ * is overloaded or not the leader. {@link #refused} means that a node processed the operation and rejected it.
  */
 public final class NotAppliedException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final boolean answered;
 
-    /** No node served it. While all operations end so, the system counts as down. */
+    /**
+     * Reports that no node processed the operation. The system counts as unavailable while all operations fail this
+     * way.
+     */
     public NotAppliedException(String message) {
         this(message, false);
     }
@@ -22,12 +25,12 @@ public final class NotAppliedException extends Exception {
         this.answered = answered;
     }
 
-    /** A node served it, and its data did not allow it: a transaction was aborted by another, a name was taken. */
+    /** Reports that a node processed and rejected the operation, for example because of a transaction conflict. */
     public static NotAppliedException refused(String message) {
         return new NotAppliedException(message, true);
     }
 
-    /** Whether a node served it. */
+    /** Returns whether a node processed the operation. */
     boolean answered() {
         return answered;
     }

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The classes of the user's own system, which may need other versions of libraries than Schism does: what they bring comes before what we have, except for
- * our own classes.
+ * A child-first class loader for plug-ins, which may need other library versions than Schism. Schism's own classes are
+ * always loaded from the parent.
  */
 final class OwnClasses extends URLClassLoader {
     private static final String CLASS = ".class";
@@ -29,7 +29,7 @@ final class OwnClasses extends URLClassLoader {
     private static final String SERVICES = "META-INF/services/";
 
     private final List<Path> entries;
-    /** Those entries that are the user's own, not libraries. */
+    /** The class path entries that hold the plug-in's own code, without its libraries. */
     private final List<Path> own;
 
     private OwnClasses(List<Path> own, List<Path> libraries) {
@@ -44,10 +44,10 @@ final class OwnClasses extends URLClassLoader {
     }
 
     /**
-     * Loads what a path names, several separated as in a class path: a jar, with the jars in a folder {@code lib} beside it; a folder of classes; or the folder
-     * {@code target} of a project that Maven has built.
+     * Creates a loader from a class path. Each entry is a jar (with its libraries in a sibling {@code lib} directory),
+     * a directory of classes, or the {@code target} directory of a Maven project.
      *
-     * @throws IllegalArgumentException when there is nothing to load, in one line
+     * @throws IllegalArgumentException if an entry does not exist
      */
     static OwnClasses of(String paths) {
         Set<Path> own = new LinkedHashSet<>();
@@ -56,7 +56,7 @@ final class OwnClasses extends URLClassLoader {
             Path path = Path.of(word).toAbsolutePath().normalize();
             if (!Files.exists(path)) {
                 throw new IllegalArgumentException(
-                        "--plugin (" + word + ") does not exist; name a jar or a folder of classes");
+                        "--plugin (" + word + ") does not exist; name a jar or a directory of classes");
             }
             if (Files.isRegularFile(path)) {
                 own.add(path);
@@ -96,15 +96,15 @@ final class OwnClasses extends URLClassLoader {
         }
     }
 
-    /** All of it, for a process of its own. */
+    /** Returns the full class path, for starting a child JVM. */
     String path() {
         return entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
     /**
-     * The user's own classes that are clusters and can be made without arguments.
+     * Returns the plug-in's concrete {@link Cluster} classes that have a no-argument constructor.
      *
-     * @throws IllegalArgumentException when there is none, but a class whose libraries are missing, in one line
+     * @throws IllegalArgumentException if there are none and some class failed to load
      */
     List<Class<? extends Cluster>> clusters() {
         List<Class<? extends Cluster>> found = new ArrayList<>();
@@ -127,7 +127,7 @@ final class OwnClasses extends URLClassLoader {
         if (found.isEmpty() && !incomplete.isEmpty()) {
             throw new IllegalArgumentException(
                     "--plugin has no cluster, but " + incomplete.get(0)
-                            + "; put the libraries it needs into a folder lib beside it, or run mvn dependency:copy-dependencies");
+                            + "; put the libraries it needs into a lib directory next to it, or run mvn dependency:copy-dependencies");
         }
         return found;
     }
@@ -141,7 +141,8 @@ final class OwnClasses extends URLClassLoader {
                 return below(jar.getPath("/"));
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("--plugin (" + entry + ") is neither a jar nor a folder of classes", e);
+            throw new IllegalArgumentException(
+                    "--plugin (" + entry + ") is neither a jar nor a directory of classes", e);
         }
     }
 
@@ -180,7 +181,10 @@ final class OwnClasses extends URLClassLoader {
         }
     }
 
-    /** A library of the user's sees only the user's providers: ours implement our copy of its interface, and SLF4J complains about that. */
+    /**
+     * Hides Schism's service providers from a library that the plug-in bundles. They implement Schism's copy of the
+     * service interface, which makes SLF4J print warnings.
+     */
     @Override
     public Enumeration<URL> getResources(String name) throws IOException {
         String service = name.startsWith(SERVICES) ? name.substring(SERVICES.length()) : OURS;

@@ -13,16 +13,16 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
 
-/** Systems of the user's own for the command line. */
+/** Loads user-defined systems for the {@code --plugin} option. */
 public final class OwnSystems {
     private OwnSystems() {}
 
     /**
-     * Makes what a jar or a folder of classes brings known to all commands: its clusters, and the systems and faults that it names in
-     * {@code META-INF/services}. A cluster {@code MyStore} is called {@code my-store}.
+     * Registers a plug-in's clusters, and the systems and faults in its {@code META-INF/services}, with all commands. A
+     * cluster class {@code MyStore} gets the name {@code my-store}.
      *
-     * @param path several are separated as in a class path
-     * @throws IllegalArgumentException when it brings nothing, or something cannot be made, in one line with the mend
+     * @param path jars or class directories, separated as in a class path
+     * @throws IllegalArgumentException if the plug-in provides nothing or a class cannot be instantiated
      */
     public static void install(String path) {
         OwnClasses classes = OwnClasses.of(path);
@@ -56,19 +56,19 @@ public final class OwnSystems {
     }
 
     private static SystemType system(Cluster cluster) {
-        // A cluster that goes on running has the keys of earlier runs.
+        // A long-running cluster still holds the keys of earlier runs.
         String prefix = "run" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX) + "-";
         return new CustomType(word(cluster.getClass()), cluster, workloads(prefix), false);
     }
 
-    /** The workloads of such systems, for keys that begin with this prefix. */
+    /** Returns the workloads available to user-defined systems, using keys with the given prefix. */
     public static List<SessionWorkload> workloads(String prefix) {
         return Specification.NAMES.stream()
                 .map(name -> Specification.named(name).workload(prefix))
                 .toList();
     }
 
-    /** {@code MyStore} is {@code my-store}. */
+    /** Converts a class name such as {@code MyStore} to {@code my-store}. */
     static String word(Class<?> type) {
         return type.getSimpleName().replaceAll("([a-z0-9])([A-Z])", "$1-$2").toLowerCase(Locale.ROOT);
     }
@@ -79,9 +79,9 @@ public final class OwnSystems {
             constructor.setAccessible(true);
             return constructor.newInstance();
         } catch (InvocationTargetException e) {
-            throw new IllegalArgumentException(type.getName() + " cannot be made: " + e.getCause(), e);
+            throw new IllegalArgumentException(type.getName() + " cannot be instantiated: " + e.getCause(), e);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException(type.getName() + " cannot be made: " + e, e);
+            throw new IllegalArgumentException(type.getName() + " cannot be instantiated: " + e, e);
         }
     }
 }

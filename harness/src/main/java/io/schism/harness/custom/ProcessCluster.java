@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster whose nodes are processes of this machine. Say with which {@link #command} a node is started, and write {@link #client}. Schism starts the nodes,
- * gives them ports and folders, and can inject every fault that it has for processes: it kills, pauses and slows them down, cuts and impairs each link,
- * changes their clocks, breaks their disks and takes their power.
+ * A cluster whose nodes are local processes. Subclasses implement {@link #command} and {@link #client}. Schism starts
+ * the nodes, assigns their ports and directories, and can inject all process faults: kills, pauses, CPU throttling,
+ * partitions and other network faults, clock faults, disk faults and power loss.
  *
  * <pre>{@code
  * public class MyStore extends ProcessCluster {
@@ -33,37 +33,37 @@ import org.jspecify.annotations.Nullable;
  * <p>Do not override the fault methods of {@link Cluster}, such as {@link #kill} and {@link #cut}. They would never be
  * called, so a run refuses such a class.
  *
- * <p>Each run starts new nodes with empty folders. Several threads may call the methods at once.
+ * <p>Each run starts new nodes with empty data directories. Implementations must be thread-safe.
  */
 public abstract class ProcessCluster implements Cluster {
     private volatile @Nullable Environment environment;
     private volatile Map<String, String> given = Map.of();
-    /** Of the nodes that were started, by name. */
+    /** The client ports of the started nodes, by node name. */
     private final Map<String, Integer> clientPorts = new ConcurrentHashMap<>();
 
     /**
-     * Program and arguments that start a node; asked again at each start. The working directory is that of this program. What the node prints goes into its
-     * log in the run's directory.
+     * Returns the command line of a node. Called on every start. The node inherits the working directory of this JVM,
+     * and its output goes to its log in the run directory.
      *
-     * @param node the one to start
-     * @param all all nodes, this one included
+     * @param node the node to start
+     * @param all all nodes, including {@code node}
      */
     protected abstract List<String> command(ProcessNode node, List<ProcessNode> all) throws Exception;
 
-    /** Variables that a node gets beside those of this program; none by default. */
+    /** Returns environment variables to add to those that the node inherits. Empty by default. */
     protected Map<String, String> environment(ProcessNode node) {
         return Map.of();
     }
 
-    /** What {@code --set NAME=VALUE} can set: each name with its default. None by default. */
+    /** Returns the settings that {@code --set NAME=VALUE} accepts, with their default values. Empty by default. */
     protected Map<String, String> settings() {
         return Map.of();
     }
 
     /**
-     * The value that one of the {@link #settings} has in this run.
+     * Returns the value of one of the {@link #settings} in this run.
      *
-     * @throws IllegalArgumentException when there is no such setting
+     * @throws IllegalArgumentException if there is no such setting
      */
     public final String setting(String name) {
         String usual = settings().get(name);
@@ -77,79 +77,81 @@ public abstract class ProcessCluster implements Cluster {
         given = Map.copyOf(values);
     }
 
-    /** How many ports a node opens for the other nodes; 1 by default. */
+    /** Returns the number of peer ports per node; 1 by default. */
     protected int peerPorts() {
         return 1;
     }
 
     /**
-     * What a line in the log of a node says when it becomes {@code leader}, {@code follower} or {@code candidate}: by these words, regular expressions that match
-     * within the line, with the term as the group {@code term}: {@code "became leader at term (?<term>\\d+)"}. With them, faults can aim at the leader, and
-     * reports show who led. None by default.
+     * Returns regular expressions that find role changes in a node's log lines, keyed by {@code leader},
+     * {@code follower} or {@code candidate}. Each must capture the group {@code term}, as in {@code "became leader at
+     * term (?<term>\\d+)"}. They let faults target the leader and reports show leader changes. Empty by default.
      */
     protected Map<String, String> roles() {
         return Map.of();
     }
 
     /**
-     * The members as this node knows them, each by the address at which the others reach it ({@link ProcessNode#reachedAt}). With this, {@link #roles} and
-     * {@link #changeMembers}, faults change the members: {@code membership}, {@code wipe} and {@code damage}.
+     * Returns this node's view of the membership as advertised addresses ({@link ProcessNode#reachedAt}). Required,
+     * with {@link #roles} and {@link #changeMembers}, for the {@code membership}, {@code wipe} and {@code corrupt-file}
+     * faults.
      */
     public List<String> members(String node) throws Exception {
         throw new UnsupportedOperationException("members");
     }
 
     /**
-     * Makes these the members, in one step, and returns when that is done. Nodes that are new among them run already, without members.
+     * Replaces the membership in one step and waits for the change to complete. New members are already running with an
+     * empty membership.
      *
-     * @param leader whom to ask
+     * @param leader the node to send the request to
      */
     public void changeMembers(String leader, List<ProcessNode> members) throws Exception {
         throw new UnsupportedOperationException("changeMembers");
     }
 
-    /** Lets the leader hand over to another node; needed for the fault {@code leadership}, with {@link #roles}. */
+    /** Transfers leadership to another node. Required, with {@link #roles}, for the {@code leadership} fault. */
     public void transferLeadership(String leader, ProcessNode next) throws Exception {
         throw new UnsupportedOperationException("transferLeadership");
     }
 
-    /** Lets a node take a snapshot, and returns what it says about it; needed for the fault {@code maintenance:snapshot}. */
+    /** Triggers a snapshot and returns the node's response. Required for the {@code maintenance:snapshot} fault. */
     public String takeSnapshot(String node) throws Exception {
         throw new UnsupportedOperationException("takeSnapshot");
     }
 
     /**
-     * How far the copy of a node is, and a digest of it; when the run is over, all must be equal. It is asked once a second, so the digest should be cheap.
-     * Not compared by default.
+     * Returns the log index and state hash of a replica. All replicas must be equal at the end of the run. Called once
+     * per second, so the hash should be cheap. Replicas are not compared by default.
      */
     public Copy copy(String node) throws Exception {
         throw new UnsupportedOperationException("copy");
     }
 
     /**
-     * A copy of the data.
+     * The state of one replica.
      *
-     * @param position grows with every change, and is the same on all nodes after the same change: the index in the log
-     * @param digest of exactly what the node has at this position
+     * @param position the log index, which increases with every change and is equal on all nodes after the same change
+     * @param digest a hash of the state at exactly this index
      */
     public record Copy(long position, long digest) {}
 
     /**
-     * Which files in {@link ProcessNode#data} are the log, as patterns: {@code "glob:log/*.log"}. Needed for the fault {@code damage}, with
-     * {@link #snapshotFiles}. None by default.
+     * Returns patterns for the log files in {@link ProcessNode#data}, such as {@code "glob:log/*.log"}. Required, with
+     * {@link #snapshotFiles}, for the {@code corrupt-file} fault. Empty by default.
      */
     protected List<String> logFiles() {
         return List.of();
     }
 
-    /** Which files are snapshots, in the same way. */
+    /** Returns patterns for the snapshot files, in the syntax of {@link #logFiles}. */
     protected List<String> snapshotFiles() {
         return List.of();
     }
 
     /**
-     * The class path for nodes in Java: that from which this class was loaded. With {@code ./schism --plugin} it has what was given there, and nothing of Schism; in
-     * a JUnit test, that of the test.
+     * Returns the class path for nodes written in Java. With {@code ./schism --plugin} this is the plug-in's class path
+     * without Schism; in a JUnit test it is the test class path.
      */
     protected final String classPath() {
         return getClass().getClassLoader() instanceof OwnClasses own
@@ -157,7 +159,10 @@ public abstract class ProcessCluster implements Cluster {
                 : System.getProperty("java.class.path");
     }
 
-    /** {@code host:port} at which clients reach a node, as {@link ClusterClient#open} names it. Only during a run. */
+    /**
+     * Returns the client {@code host:port} of the node passed to {@link ClusterClient#open}. Available only during a
+     * run.
+     */
     public final String address(String node) {
         Environment running = environment;
         if (running == null) {
@@ -167,19 +172,19 @@ public abstract class ProcessCluster implements Cluster {
         return address.getHostString() + ":" + address.getPort();
     }
 
-    /** Three by default. */
+    /** Returns 3 by default. */
     @Override
     public int nodes() {
         return 3;
     }
 
-    /** Whether a node serves. By default, whether it accepts connections of clients. */
+    /** Checks whether a node serves requests. The default checks that its client port accepts connections. */
     @Override
     public boolean ready(String node) throws Exception {
         return accepts(node);
     }
 
-    /** Whether a node that was started accepts connections of clients. */
+    /** Checks whether a node has been started and accepts client connections. */
     final boolean accepts(String node) {
         Integer port = clientPorts.get(node);
         if (port == null) {
@@ -192,11 +197,11 @@ public abstract class ProcessCluster implements Cluster {
         }
     }
 
-    /** Does nothing: each run starts its own nodes. */
+    /** Does nothing, because the harness starts the nodes. */
     @Override
     public final void start() {}
 
-    /** Does nothing: each run ends its own nodes. */
+    /** Does nothing, because the harness stops the nodes. */
     @Override
     public final void stop() {}
 
@@ -204,7 +209,7 @@ public abstract class ProcessCluster implements Cluster {
         environment = places;
     }
 
-    /** As {@link #command}, with exceptions in one line. */
+    /** Calls {@link #command} and wraps any exception in an {@link EnvironmentException}. */
     final List<String> commandLine(ProcessNode node, List<ProcessNode> all) {
         clientPorts.put(node.name(), node.clientPort());
         try {

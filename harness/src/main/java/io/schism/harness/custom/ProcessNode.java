@@ -5,16 +5,16 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * One node of a {@link ProcessCluster}: its name, ports and folder.
+ * The name, ports and data directory of one {@link ProcessCluster} node.
  *
- * @param name {@code n1}, {@code n2}, …
- * @param number 1, 2, …
- * @param clientPort where it listens for clients
- * @param peerPorts where it listens for the other nodes
- * @param reachedPorts where all nodes reach these, in the same order; the traffic can be impaired there
- * @param data an absolute path: its folder for data, empty at first and kept when the node is killed
- * @param joins whether it joins a cluster that runs, instead of founding one; it must then start without members and wait until
- *     {@link ProcessCluster#changeMembers} lets it in
+ * @param name {@code n1}, {@code n2}, and so on
+ * @param number the node number, starting at 1
+ * @param clientPort the port to listen on for clients
+ * @param peerPorts the ports to listen on for peers
+ * @param reachedPorts the advertised port for each peer port; network faults are injected there
+ * @param data the absolute path of the data directory, which starts empty and survives a kill
+ * @param joins whether the node joins a running cluster instead of bootstrapping one; it must then start with an empty
+ *     membership and wait for {@link ProcessCluster#changeMembers} to add it
  */
 public record ProcessNode(
         String name,
@@ -24,7 +24,7 @@ public record ProcessNode(
         List<Integer> reachedPorts,
         String data,
         boolean joins) {
-    /** Where all ports are bound. */
+    /** The address to which all ports are bound. */
     public static final String HOST = "127.0.0.1";
 
     static ProcessNode of(Site site, boolean joins) {
@@ -39,17 +39,17 @@ public record ProcessNode(
                 joins);
     }
 
-    /** {@code host:port} where it listens for clients. */
+    /** Returns the {@code host:port} to listen on for clients. */
     public String clientAddress() {
         return HOST + ":" + clientPort;
     }
 
-    /** {@code host:port} where it listens for the other nodes: its first port for them. */
+    /** Returns the {@code host:port} to listen on for peers, using the first peer port. */
     public String peerAddress() {
         return HOST + ":" + peerPorts.get(0);
     }
 
-    /** {@code host:port} where all nodes reach it: what it announces, and what belongs into their configuration. */
+    /** Returns the advertised {@code host:port}, which belongs in the peer configuration of every node. */
     public String reachedAt() {
         return HOST + ":" + reachedPorts.get(0);
     }

@@ -18,13 +18,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 
-/** What operators do to a {@link ProcessCluster}, by those of its methods that the user has written. Safe for several threads. */
+/** Performs membership changes and maintenance through the methods of a {@link ProcessCluster}. Thread-safe. */
 final class ProcessOperator
         implements AdminControl,
                 CatchUpMembership.Members<ProcessOperator.Asked>,
                 OperatorClient.QuorumFinder<ProcessOperator.Asked> {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** A leader that is cut off keeps a change until it steps down, and the next one has to be asked then. */
+    /** Allows for a partitioned leader that holds a change until it steps down, after which the new leader is tried. */
     private static final Duration CHANGE = Duration.ofSeconds(20);
 
     private final ProcessCluster cluster;
@@ -32,7 +32,9 @@ final class ProcessOperator
     private final Set<Node> joining;
     private final OperatorClient<Asked> operator;
 
-    /** @param joining the nodes that join a cluster at their next start instead of founding one; changes of members add to it */
+    /**
+     * @param joining the nodes that join instead of bootstrapping on their next start; membership changes add to it
+     */
     ProcessOperator(ProcessCluster cluster, LeaderAmong leaders, Set<Node> joining, Environment environment) {
         this.cluster = cluster;
         this.leaders = leaders;
@@ -40,13 +42,13 @@ final class ProcessOperator
         this.operator = new OperatorClient<>(environment, Asked::new, this);
     }
 
-    /** Says who leads. */
+    /** Finds the leader among the given nodes. */
     @FunctionalInterface
     interface LeaderAmong {
         Optional<Node> of(List<Node> nodes);
     }
 
-    /** A node, and how long the user's code may take to ask it. */
+    /** A node and the timeout for calls to it. */
     record Asked(Node node, Duration deadline) implements OperatorClient.Connection {
         <T> T answer(Callable<T> question) {
             return CustomNodes.ask(question, deadline);

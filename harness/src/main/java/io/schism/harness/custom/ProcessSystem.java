@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A cluster whose nodes live in the local environment, with all faults of it. */
+/** Runs a {@link ProcessCluster} in the local environment, which provides its faults. */
 final class ProcessSystem implements ClusterSystem {
     private final String name;
     private final ProcessCluster cluster;
@@ -63,7 +63,7 @@ final class ProcessSystem implements ClusterSystem {
         return ProcessNode.of(site, joining.contains(site.node()));
     }
 
-    /** The first question of each run, so this tells the cluster where its nodes are. */
+    /** Also passes the environment to the cluster, because the health check is the first call of each run. */
     @Override
     public boolean healthy(Environment environment, Node node, Duration deadline) {
         cluster.runsIn(environment);
@@ -122,7 +122,7 @@ final class ProcessSystem implements ClusterSystem {
         return new AbilitySession(() -> {}, new CopyOfNode(node, callDeadline));
     }
 
-    /** Compares what nodes hold, by the user's code. */
+    /** Reads a replica's state through {@link ProcessCluster#copy}. */
     private final class CopyOfNode implements Replica {
         private final Node node;
         private final Duration deadline;

@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ordinary class as a sequential specification. A state is an object of it, which is never changed once others have seen it: the next state is a new
- * object to which all changes are made again.
+ * Uses a plain Java class as a sequential specification. Each state is an instance that is never mutated once
+ * published; the next state is built by replaying all changes on a new instance.
  */
 final class SequentialClass implements Model {
     private static final Set<Class<?>> ARGUMENTS = Set.of(long.class, int.class, boolean.class, String.class);
@@ -28,9 +28,9 @@ final class SequentialClass implements Model {
     private final List<Method> methods;
 
     /**
-     * Looks at the class.
+     * Inspects the class.
      *
-     * @throws IllegalArgumentException when it cannot be a specification, in one line that says why
+     * @throws IllegalArgumentException if the class cannot serve as a specification
      */
     SequentialClass(Class<?> type) {
         this.type = type;
@@ -68,7 +68,7 @@ final class SequentialClass implements Model {
         }
     }
 
-    /** Whether it has no such method of its own, but only the one that every object has. */
+    /** Checks whether the class inherits the method from {@link Object} without overriding it. */
     private boolean lacks(String method, Class<?>... arguments) {
         try {
             return type.getMethod(method, arguments).getDeclaringClass() == Object.class;
@@ -77,7 +77,7 @@ final class SequentialClass implements Model {
         }
     }
 
-    /** The operations, in order of name. */
+    /** Returns the operations, sorted by name. */
     List<Method> methods() {
         return methods;
     }
@@ -122,7 +122,7 @@ final class SequentialClass implements Model {
         return e instanceof InvocationTargetException && e.getCause() != null ? e.getCause() : e;
     }
 
-    /** An object, and the changes that made it; only the object counts when states are compared. */
+    /** An instance and the calls that produced it. Equality considers only the instance. */
     private record State(List<Step> changes, Object object) {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -155,7 +155,7 @@ final class SequentialClass implements Model {
                     return List.of();
                 }
             } catch (InvocationTargetException refused) {
-                return List.of(); // the class refuses this call here, so it cannot have succeeded
+                return List.of(); // the call throws in this state, so it cannot have succeeded
             }
             if (next.equals(state.object())) {
                 return List.of(state);

@@ -17,12 +17,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Calls the methods of a sequential class on the system, with arguments drawn by chance, on many independent objects. */
+/** Invokes the methods of a specification class with random arguments on many independent keys. */
 record SequentialWorkload(SequentialClass model, String prefix) implements SessionWorkload {
-    /** Few, so that calls meet on the same ones. */
+    /** Kept small so that calls often use the same values. */
     private static final int VALUES = 5;
 
-    /** Every state is made anew from all its changes, so lives are short. */
+    /** Kept small because each state is rebuilt by replaying all earlier changes. */
     private static final int CALLS_PER_KEY = 60;
 
     @Override

@@ -4,20 +4,20 @@ import io.schism.workloads.SessionWorkload;
 import io.schism.workloads.catalog.Workloads;
 import java.util.List;
 
-/** What a system of the user's own promises, as a workload for it. */
+/** The guarantee of a user-defined system, expressed as the workload that checks it. */
 @FunctionalInterface
 interface Specification {
-    /** Those workloads of Schism whose operations mean the same for any system. */
+    /** The built-in workloads whose operations are independent of the system. */
     List<String> NAMES = List.of("register", "set", "counter", "append", "wr", "unique-ids", FencingWorkload.NAME);
 
     /**
-     * The workload.
+     * Creates the workload.
      *
-     * @param prefix what the keys of this run begin with, so that nobody else uses them
+     * @param prefix the key prefix that isolates this run from others
      */
     SessionWorkload workload(String prefix);
 
-    /** One of {@link #NAMES}. */
+    /** Returns the specification for one of {@link #NAMES}. */
     static Specification named(String name) {
         if (!NAMES.contains(name)) {
             throw new IllegalArgumentException("workload (" + name
@@ -30,7 +30,7 @@ interface Specification {
         return prefix -> new NamedWorkload(Workloads.named(name), prefix);
     }
 
-    /** A sequential class. */
+    /** Returns a specification defined by a sequential class. */
     static Specification of(Class<?> sequential) {
         SequentialClass model = new SequentialClass(sequential);
         return prefix -> new SequentialWorkload(model, prefix);

@@ -61,7 +61,7 @@ class ClusterTestTest {
                 .as(ClusterTest.explanation(outcome))
                 .isNotEqualTo(Verdict.INVALID);
         assertThat(outcome.record().faults()).anyMatch(fault -> Boolean.TRUE.equals(fault.happened()));
-        // Their client throws NotAppliedException for a dead node, which must not look as if that node had served.
+        // The client throws NotAppliedException for a dead node, which must not count as a response from that node.
         assertThat(RecordedCall.of(outcome.record().history()))
                 .filteredOn(call -> call.errorKind() == ErrorKind.NOT_APPLIED)
                 .isNotEmpty()
@@ -92,7 +92,7 @@ class ClusterTestTest {
     @Test
     void aFaultThatTheClusterCannotHaveIsNamedWithItsMend() {
         assertThatThrownBy(() -> test(new ToyStore(false)).faults("partition"))
-                .hasMessage("fault partition needs ToyStore to implement cut and mend and lost; see Cluster");
+                .hasMessage("fault partition needs ToyStore to implement cut and heal and lost; see Cluster");
     }
 
     @Test
@@ -179,7 +179,7 @@ class ClusterTestTest {
         return ClusterTest.of(cluster).timeLimit(Duration.ofSeconds(4)).runs(runs);
     }
 
-    /** A stack whose pop answers null when it is empty. */
+    /** A stack whose pop returns null when it is empty. */
     static final class Stack {
         private final Deque<Long> numbers = new ArrayDeque<>();
 
@@ -202,7 +202,7 @@ class ClusterTestTest {
         }
     }
 
-    /** Stacks by key, as one node; the wrong ones give out the oldest number. */
+    /** A single node with one stack per key. The seeded bug pops the oldest element. */
     private record Stacks(boolean wrong, Map<String, Deque<Long>> all) implements Cluster {
         private Stacks(boolean wrong) {
             this(wrong, new ConcurrentHashMap<>());

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.GenericContainer;
 
-/** etcd as a user would bring it: one container, and a client of a few lines that speaks its JSON. */
+/** Tests etcd as a user-defined system: one container and a minimal client for its JSON API. */
 @Timeout(300)
 class ContainerClusterTest {
     private static final int PORT = 2379;
@@ -49,7 +49,7 @@ class ContainerClusterTest {
                 .runs(runs)
                 .run();
 
-        // The only node was killed, so it may be that nothing succeeded meanwhile, which is no pass.
+        // The only node is killed, so the verdict may be unknown if too few operations succeed.
         assertThat(outcome.result().verdict())
                 .as(ClusterTest.explanation(outcome))
                 .isNotEqualTo(Verdict.INVALID);

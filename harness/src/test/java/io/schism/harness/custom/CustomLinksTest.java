@@ -7,6 +7,7 @@ import io.schism.nemesis.FaultException;
 import io.schism.nemesis.target.Link;
 import io.schism.nemesis.target.LinkImpairment.Drop;
 import io.schism.nemesis.target.Node;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,39 @@ class CustomLinksTest {
 
         assertThat(cluster.cut).isEmpty();
         assertThat(cluster.mends).hasValue(3);
+    }
+
+    @Test
+    void healsThroughTheDeprecatedMendMethod() {
+        var healed = new ArrayList<String>();
+        Cluster cluster = new Cluster() {
+            @Override
+            public void start() {}
+
+            @Override
+            public ClusterClient client() {
+                return (operation, arguments) -> null;
+            }
+
+            @Override
+            public void cut(String from, String to) {}
+
+            @Override
+            @SuppressWarnings("deprecation")
+            public void mend(String from, String to) {
+                healed.add(from + ">" + to);
+            }
+
+            @Override
+            public long lost(String from, String to) {
+                return 0;
+            }
+        };
+
+        new CustomLinks(cluster).impose(new Drop(), List.of(FIRST)).close();
+
+        assertThat(healed).containsExactly("n1>n2");
+        assertThat(CustomFaults.possible(cluster)).contains("partition");
     }
 
     @Test

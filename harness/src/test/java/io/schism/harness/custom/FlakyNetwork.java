@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A correct in-memory register on three nodes whose first calls of {@link #mend} throw. */
+/** A correct in-memory register on three nodes whose first calls of {@link #heal} throw. */
 final class FlakyNetwork implements Cluster {
     final Set<String> cut = ConcurrentHashMap.newKeySet();
     final AtomicInteger mends = new AtomicInteger();
@@ -33,7 +33,7 @@ final class FlakyNetwork implements Cluster {
     }
 
     @Override
-    public void mend(String from, String to) throws IOException {
+    public void heal(String from, String to) throws IOException {
         if (mends.incrementAndGet() <= failures) {
             throw new IOException("busy");
         }

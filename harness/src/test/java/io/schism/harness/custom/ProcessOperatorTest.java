@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class ProcessOperatorTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
-    /** Where every node listens. */
+    /** The client socket that all nodes share. */
     private ServerSocket listening;
 
     private List<Site> sites;
@@ -53,7 +53,7 @@ class ProcessOperatorTest {
         return new Site(node, "127.0.0.1", 1, clients, "127.0.0.1", "data", "logs", OptionalInt.empty(), List.of(port));
     }
 
-    /** Three nodes that run, and a fourth that can be added. */
+    /** Creates a system with three running nodes and a fourth that can be added. */
     private ProcessSystem running(ProcessCluster cluster) {
         ProcessSystem system = new ProcessSystem("mine", cluster);
         ProcessControl processes = answering(ProcessControl.class, (proxy, method, arguments) -> {

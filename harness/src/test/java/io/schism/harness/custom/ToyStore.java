@@ -9,7 +9,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Three nodes in this JVM. All writes go to n1, which copies them to the others a little later. Whoever reads from the others reads old values. */
+/**
+ * Three in-process nodes. Writes go to n1, which replicates them with a delay, so reads from n2 and n3 can be stale.
+ */
 final class ToyStore implements Cluster {
     private static final long COPYING_MS = 30;
 
