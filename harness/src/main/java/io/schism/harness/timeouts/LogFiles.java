@@ -1,5 +1,7 @@
 package io.schism.harness.timeouts;
 
+import io.schism.checkers.history.BoundedGzipStream;
+import io.schism.checkers.history.MalformedHistoryException;
 import java.io.BufferedInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -20,7 +22,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
-import java.util.zip.GZIPInputStream;
 
 /** Finds log files and streams their lines. */
 final class LogFiles {
@@ -93,6 +94,8 @@ final class LogFiles {
                 }
             }
             consumer.accept(line.toString(), ++number);
+        } catch (MalformedHistoryException tooLarge) {
+            throw new IOException(tooLarge.getMessage(), tooLarge);
         }
     }
 
@@ -105,6 +108,6 @@ final class LogFiles {
                 throw new IOException("the " + format.getValue() + " format is not supported; convert it to text");
             }
         }
-        return magic.startsWith(GZIP) ? new GZIPInputStream(bytes) : bytes;
+        return magic.startsWith(GZIP) ? new BoundedGzipStream(bytes, "it") : bytes;
     }
 }

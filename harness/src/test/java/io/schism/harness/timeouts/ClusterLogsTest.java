@@ -63,7 +63,19 @@ class ClusterLogsTest {
     }
 
     @Test
-    void findsTheLongestPauseAlsoInPackedFiles() throws IOException {
+    void rejectsGzipAboveTheCompressionRatioLimit() throws IOException {
+        Path log = directory.resolve("etcd.log.gz");
+        try (OutputStream gzip = new GZIPOutputStream(Files.newOutputStream(log))) {
+            gzip.write(new byte[5 << 20]);
+        }
+
+        assertThatThrownBy(() -> ClusterLogs.read(log))
+                .isInstanceOf(IOException.class)
+                .hasMessageContainingAll(log.toString(), "more than 500 times its size");
+    }
+
+    @Test
+    void findsTheLongestPauseInGzippedFiles() throws IOException {
         // Given
         Files.writeString(directory.resolve("new.log"), ETCD.replace("1.25s", "20ms") + "\n");
         Path old = Files.createDirectory(directory.resolve("old")).resolve("etcd.log.1");
