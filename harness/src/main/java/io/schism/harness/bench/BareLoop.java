@@ -17,7 +17,7 @@ import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Load without the harness: one thread per process that makes random calls in a loop. No generator, no scheduler, no history. */
+/** Generates load without the harness: one thread per process makes random calls, and nothing is recorded. */
 final class BareLoop implements SystemBenchmark.Driver {
     private final List<Caller> callers = new ArrayList<>();
     private final ExecutorService threads;
@@ -74,9 +74,9 @@ final class BareLoop implements SystemBenchmark.Driver {
     /** One process, with its own connection. Used by one thread. */
     interface Caller extends AutoCloseable {
         /**
-         * Makes one call and waits for its answer.
+         * Makes one call and waits for the response.
          *
-         * @throws io.schism.workloads.client.StoreException when there is none
+         * @throws io.schism.workloads.client.StoreException if the call fails
          */
         void call(SplittableRandom random);
 
@@ -107,7 +107,7 @@ final class BareLoop implements SystemBenchmark.Driver {
         }
     }
 
-    /** The calls of the register workload: half of the processes of a key read, the others make two compare-and-sets for each write. */
+    /** Mimics the register workload: half of a key's processes read, the rest issue two compare-and-sets per write. */
     static final class RegisterCaller implements Caller {
         private static final int VALUES = 5;
 

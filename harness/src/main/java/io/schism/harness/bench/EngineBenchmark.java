@@ -26,8 +26,8 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /**
- * What the engine itself costs: throughput and latency with a client that does nothing. The history is written to disk as usual. The
- * operations come from the generator of the {@code register} workload, so its cost is included.
+ * Measures the engine's overhead with a no-op client, including the {@code register} generator and writing the history
+ * to disk.
  */
 public final class EngineBenchmark {
     private static final int NODES = 5;
@@ -102,7 +102,7 @@ public final class EngineBenchmark {
         return latencies;
     }
 
-    /** The operations of the register workload, with a client that answers ok at once. */
+    /** The register workload with a client that returns ok immediately. */
     private static final class IdleWorkload implements Workload {
         @Override
         public String name() {

@@ -18,7 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Load as a run makes it: with generator, scheduler, history on disk and watched nodes. */
+/** Generates load as a test run does: with generator, scheduler, on-disk history and node monitoring. */
 final class HarnessLoop implements SystemBenchmark.Driver {
     private final Workload workload;
     private final WorkloadOptions options;
@@ -61,7 +61,7 @@ final class HarnessLoop implements SystemBenchmark.Driver {
         tally.end();
     }
 
-    /** A compare-and-set that found another value counts as answered. */
+    /** Counts a completion. A compare-and-set whose precondition failed counts as a response, not as an error. */
     private static void count(History history, int position, Tally tally) {
         Operation completion = history.get(position);
         boolean answered = completion.type() == Operation.Type.OK

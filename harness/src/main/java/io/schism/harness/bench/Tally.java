@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.ConcurrentHistogram;
 
-/** Counts the calls of one driver over all its slices. Any thread may count during a slice; one thread begins, stops and ends the slices. */
+/** Accumulates one driver's metrics. Any thread may count calls; a single thread controls the slices. */
 final class Tally {
     private final ConcurrentHistogram latencies = new ConcurrentHistogram(3);
     private final LongAdder answered = new LongAdder();
@@ -26,13 +26,13 @@ final class Tally {
         sliceBegan = System.nanoTime();
     }
 
-    /** A call was answered after this many nanoseconds. */
+    /** Records a response and its latency in nanoseconds. */
     void answered(long latency) {
         latencies.recordValue(latency);
         answered.increment();
     }
 
-    /** A call was not answered. */
+    /** Records a failed call. */
     void failed() {
         errors.increment();
     }

@@ -8,22 +8,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Judges one setting against what its user demands. Immutable.
+ * Checks one setting against the user's requirements. Immutable.
  *
- * @param conditions what the cluster has to live with
+ * @param conditions the network and disk conditions
  * @param timeouts the setting
- * @param pause the longest pause of a leader that must cost no election; zero when nothing is demanded
- * @param longestOutage nine lost leaders in ten must stop writes for no longer; empty when nothing is demanded
+ * @param pause the longest leader pause that must not cause an election; zero for no requirement
+ * @param longestOutage the highest acceptable p90 failover time; empty for no requirement
  */
 public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Optional<Duration> longestOutage) {
-    /** Fewer lost leaders say too little of the slowest in ten. */
+    /** The minimum number of failovers for a valid verdict. */
     public static final int FEWEST = 5;
 
     /**
-     * What came of it.
+     * The result of a check.
      *
-     * @param verdict valid only when every demand was measured and met
-     * @param findings what is wrong, a sentence each; why nothing is known, if the verdict is unknown
+     * @param verdict valid only if every requirement was measured and met
+     * @param findings the unmet requirements, or the reason for an unknown verdict
      */
     public record Judgement(Verdict verdict, List<String> findings) {
         public Judgement {
@@ -31,19 +31,19 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         }
     }
 
-    /** What is wrong whatever a measurement would say, so that no cluster has to be started. Empty for a setting that may work. */
+    /** Returns the problems that are evident without starting a cluster; empty if the setting may work. */
     public List<String> wrongByItself() {
         List<String> wrong = new ArrayList<>();
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
         if (timeouts.election().compareTo(timeouts.heartbeat()) <= 0) {
             wrong.add(
-                    "The election time-out (" + Timeouts.words(timeouts.election()) + ") is not above the heartbeat ("
+                    "The election timeout (" + Timeouts.words(timeouts.election()) + ") is not above the heartbeat ("
                             + Timeouts.words(timeouts.heartbeat())
-                            + "): followers replace a healthy leader between two heartbeats. Take a tenth of the time-out as heartbeat.");
+                            + "): followers replace a healthy leader between two heartbeats. Take a tenth of the timeout as heartbeat.");
             return wrong;
         }
         if (timeouts.election().compareTo(roundTrip) <= 0) {
-            wrong.add("The election time-out (" + Timeouts.words(timeouts.election())
+            wrong.add("The election timeout (" + Timeouts.words(timeouts.election())
                     + ") is not above the round trip ("
                     + Timeouts.words(roundTrip) + "): votes arrive when the next election has begun. Take at least "
                     + Timeouts.words(roundTrip.multipliedBy(4)) + ".");
@@ -73,11 +73,11 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
                         + " tolerates up to " + Timeouts.words(tolerated) + " (simulated).");
     }
 
-    /** Holds the demands against lost leaders; the simulation adds what this machine cannot show. */
+    /** Checks the requirements against the measurement, and against the simulation for what was not measured. */
     public Judgement judge(Measurement measured, Forecast simulated) {
         List<String> wrong = new ArrayList<>();
         if (!simulated.works()) {
-            wrong.add("In the simulation, elections do not end: the election time-out is too near to the round trip.");
+            wrong.add("In the simulation, elections do not end: the election timeout is too near to the round trip.");
         }
 
         pauseProblem(measured, simulated).ifPresent(wrong::add);
@@ -87,13 +87,14 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         return judged(measured, wrong);
     }
 
-    /** Invalid if the cluster broke its promise or a demand was not met; valid only if enough was measured. */
+    /** Returns invalid for a consistency violation or an unmet requirement, and valid only given enough failovers. */
     static Judgement judged(Measurement measured, List<String> unmet) {
         List<String> wrong = new ArrayList<>(unmet);
         if (measured.broke()) {
             wrong.add(
                     0,
-                    "The cluster broke its promise: " + measured.consistency().reason() + ".");
+                    "The cluster violated linearizability: "
+                            + measured.consistency().reason() + ".");
         }
         if (!wrong.isEmpty()) {
             return new Judgement(Verdict.INVALID, wrong);
@@ -101,7 +102,7 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         if (measured.problem().isPresent()) {
             return new Judgement(
                     Verdict.UNKNOWN,
-                    List.of("The measurement broke off: " + measured.problem().get()));
+                    List.of("The measurement was aborted: " + measured.problem().get()));
         }
         if (measured.lost().size() < FEWEST) {
             return new Judgement(

@@ -11,21 +11,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Compares settings of a system of the user's own by measurement alone, because no simulator knows it. Immutable.
+ * Compares settings of a plugin system by measurement alone, since it has no simulation model. Immutable.
  *
- * @param pause the longest pause of a leader that must cost no election; zero when nothing is demanded
- * @param longestOutage nine lost leaders in ten must stop writes for no longer; empty when nothing is demanded
+ * @param pause the longest leader pause that must not cause an election; zero for no requirement
+ * @param longestOutage the highest acceptable p90 failover time; empty for no requirement
  */
 public record Comparison(Way way, Duration pause, Optional<Duration> longestOutage, long seed) {
     private static final int MOST = 60;
 
-    /** Stands for the unknown time-outs: a cluster is whole after a quiet second, and has a minute to recover. */
+    /** Placeholder timeouts: a cluster is healthy after one stable second, and has a minute to recover. */
     private static final Timeouts PACE = new Timeouts(Duration.ofMillis(800), Duration.ofSeconds(2));
 
-    /** One setting, by the words with which the user asked for it. */
+    /** The result for one setting, labelled as on the command line. */
     public record Row(String setting, Measurement measured, Check.Judgement judgement) {}
 
-    /** Loses leaders of a new cluster for this long. One that does not start is unknown. */
+    /** Measures failovers of a new cluster. The verdict is unknown if the cluster does not start. */
     public Row measure(String setting, Conditions conditions, Duration budget, Path directory) {
         try (LostLeaders cluster = new LostLeaders(conditions, PACE, directory, seed)) {
             return judge(setting, cluster.measure(way, pause, MOST, budget, lost -> {}));
@@ -47,7 +47,7 @@ public record Comparison(Way way, Duration pause, Optional<Duration> longestOuta
         return new Row(setting, measured, Check.judged(measured, unmet));
     }
 
-    /** The valid setting with the shortest median outage. None if any broke its promise: no time-out makes wrong answers right. */
+    /** Returns the valid setting with the lowest median failover time; empty if any setting violated consistency. */
     public static Optional<Row> best(List<Row> rows) {
         return broke(rows)
                 ? Optional.empty()
@@ -56,7 +56,7 @@ public record Comparison(Way way, Duration pause, Optional<Duration> longestOuta
                         .min(Comparator.comparing(row -> row.measured.outages().median()));
     }
 
-    /** Valid if there is a best setting; invalid if a promise was broken or every setting failed. */
+    /** Returns valid if there is a best setting; invalid if consistency was violated or every setting failed. */
     public static Verdict verdict(List<Row> rows) {
         if (best(rows).isPresent()) {
             return Verdict.VALID;

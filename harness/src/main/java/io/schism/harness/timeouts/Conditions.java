@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What a cluster has to live with.
+ * The system under test and its network and disk conditions.
  *
  * @param system {@code etcd}, {@code ratis}, or one of the user's own
  * @param nodes how many nodes
@@ -116,7 +116,7 @@ public record Conditions(
         }
     }
 
-    /** Whether the system is the user's own. No simulator knows it, and its time-outs are among its settings. */
+    /** Returns whether the system comes from a plugin. Such a system has no simulation model. */
     public boolean own() {
         return own(system);
     }
@@ -125,7 +125,7 @@ public record Conditions(
         return Systems.added().stream().anyMatch(type -> type.name().equals(system));
     }
 
-    /** The same with one more setting. */
+    /** Returns a copy with one more setting. */
     public Conditions with(String name, String value) {
         Map<String, String> more = new HashMap<>(settings);
         more.put(name, value);
@@ -142,14 +142,14 @@ public record Conditions(
         return machines.map(Machines::sync).orElse(Duration.ofMillis(2));
     }
 
-    /** What was asked for, without what was measured: the same for the same command. */
+    /** Describes the requested conditions without measured values, so that equal commands give equal text. */
     public String asked() {
         return machines.isEmpty()
                 ? toString()
                 : List.of(system, place(), settings, program).toString();
     }
 
-    /** The default time-outs of the system. In Apache Ratis a leader is silent for half of the shortest wait, which is 150 ms. */
+    /** The default timeouts of the system. In Apache Ratis a leader is silent for half of the shortest wait, which is 150 ms. */
     public Timeouts usual() {
         return system.equals("etcd")
                 ? new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1))
@@ -175,7 +175,7 @@ public record Conditions(
     public TestedSystem create(Map<String, String> timeouts) {
         Map<String, String> all = new HashMap<>(timeouts);
         if (system.equals("ratis")) {
-            // Linearizable reads of Ratis 3.3.0 can be old whatever the time-outs are, and would be held against them.
+            // Linearizable reads of Ratis 3.3.0 can be old whatever the timeouts are, and would be held against them.
             all.put("read", "logged");
             // Lost leaders come back and step down. By default they are then barred for ten seconds, and cannot follow
             // the next one.
@@ -185,7 +185,7 @@ public record Conditions(
         return Systems.named(system).create(SystemOptions.local(all, program));
     }
 
-    /** The same with these time-outs and pre-vote; a system of the user's keeps its own. */
+    /** Creates the system with these timeouts and pre-vote; a plugin system keeps its own timeouts. */
     TestedSystem create(Timeouts timeouts) {
         if (own()) {
             return create(Map.of());
@@ -196,7 +196,7 @@ public record Conditions(
                 "pre-vote", "on"));
     }
 
-    /** The same without what a cluster on this machine cannot be given: losing packets needs root, slowing disks needs FUSE. */
+    /** Returns a copy without the conditions that this machine cannot impose: loss needs root, slow disks FUSE. */
     Conditions here() {
         return new Conditions(
                 system,
@@ -210,12 +210,12 @@ public record Conditions(
                 machines);
     }
 
-    /** The same with another disk. */
+    /** Returns a copy with another disk delay. */
     Conditions withDiskDelay(Duration delay) {
         return new Conditions(system, nodes, roundTrip, jitter, loss, delay, settings, program, machines);
     }
 
-    /** How its leaders are lost if nobody says otherwise. A node of Apache Ratis is a JVM, which takes longer to start again than all else. */
+    /** Returns the default leader fault: pause for Ratis, whose JVM restarts slowly, otherwise kill. */
     public Way usualWay() {
         return system.equals("ratis") ? Way.PAUSE : Way.KILL;
     }
@@ -230,7 +230,7 @@ public record Conditions(
         return !here().diskDelay.equals(diskDelay);
     }
 
-    /** What to do to each direction of each link between nodes. */
+    /** Returns the delay for each direction of each peer link. */
     LinkImpairment.Delay delay() {
         Duration half = jitter.dividedBy(2);
         return new LinkImpairment.Delay(roundTrip.dividedBy(2).plus(half), half, 0);
@@ -240,7 +240,7 @@ public record Conditions(
      * The same cluster for the simulator, with pre-vote.
      *
      * @param disk how long a write to the disk takes on average where the cluster was measured
-     * @throws IllegalArgumentException when the system refuses these time-outs, in one line
+     * @throws IllegalArgumentException when the system refuses these timeouts, in one line
      */
     ClusterModel model(Timeouts timeouts, Duration disk) {
         ClusterModel model = system.equals("etcd")
@@ -251,7 +251,7 @@ public record Conditions(
                 .withDisk(Delay.atLeast(Duration.ZERO, disk.plus(diskDelay)));
     }
 
-    /** How long a message takes when no packet is lost. */
+    /** Returns the one-way latency without packet loss. */
     Delay oneWay() {
         return Delay.atLeast(roundTrip.dividedBy(2).plus(LOOPBACK), jitter.dividedBy(2));
     }

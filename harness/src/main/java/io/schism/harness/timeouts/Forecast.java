@@ -7,13 +7,13 @@ import io.schism.harness.simulation.Outages.Way;
 import java.time.Duration;
 
 /**
- * What the simulator says of one setting. Immutable.
+ * The simulated behaviour of one setting. Immutable.
  *
  * @param timeouts the setting
- * @param median half of the lost leaders stop writes for longer
- * @param ninetieth one lost leader in ten stops writes for longer
- * @param riddenOut the longest pause of the leader that costs no election, even while no client writes
- * @param works whether the cluster finds leaders at all
+ * @param median the p50 failover time
+ * @param ninetieth the p90 failover time
+ * @param riddenOut the longest leader pause that causes no election, even in an idle cluster
+ * @param works whether elections converge
  */
 public record Forecast(Timeouts timeouts, Duration median, Duration ninetieth, Duration riddenOut, boolean works) {
     private static final int LOST = 600;
@@ -24,7 +24,7 @@ public record Forecast(Timeouts timeouts, Duration median, Duration ninetieth, D
      *
      * @param way how its leaders are lost
      * @param disk how long a write to the disk takes on average
-     * @throws IllegalArgumentException when the system refuses these time-outs, in one line
+     * @throws IllegalArgumentException when the system refuses these timeouts, in one line
      */
     public static Forecast of(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {
         ClusterModel model = conditions.model(timeouts, disk);

@@ -21,8 +21,8 @@ public record Grid(List<Forecast> settings) {
     }
 
     /**
-     * The settings worth a look: from four round trips, below which nothing is gained, to well above what the round trip and the pause need. The
-     * default is among them.
+     * Returns the settings to simulate: the default, and election timeouts from four round trips to well above what the
+     * round trip and the pause require.
      */
     static List<Timeouts> candidates(Conditions conditions, Duration pause) {
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
@@ -74,10 +74,7 @@ public record Grid(List<Forecast> settings) {
         }
     }
 
-    /**
-     * The setting with the shortest outage among those that ride out a pause this long; of nearly equal ones that with the fewest heartbeats.
-     * Empty when none does.
-     */
+    /** Returns the fastest setting that tolerates the pause, if any. Near ties go to the longest heartbeat interval. */
     public Optional<Forecast> best(Duration pause) {
         List<Forecast> able = settings.stream()
                 .filter(each -> each.works() && each.riddenOut().compareTo(pause) >= 0)
@@ -89,10 +86,7 @@ public record Grid(List<Forecast> settings) {
                         .thenComparing(Forecast::riddenOut)));
     }
 
-    /**
-     * The setting to recommend: the {@link #best} that rides out pauses a tenth longer than this. The simulation is that exact at best, and no real pause
-     * keeps to its limit.
-     */
+    /** Returns the {@link #best} setting for a pause 10% longer, as a margin for simulation error and real variance. */
     public Optional<Forecast> recommended(Duration pause) {
         return best(pause.multipliedBy(11).dividedBy(10));
     }
@@ -104,17 +98,17 @@ public record Grid(List<Forecast> settings) {
                 .findFirst();
     }
 
-    /** The best setting that rides out clearly longer pauses: the way out when a real machine needs more than the simulation said. */
+    /** Returns the best setting that tolerates 25% longer pauses, as a fallback if the measurement fails. */
     public Optional<Forecast> safer(Forecast than) {
         return best(than.riddenOut().multipliedBy(5).dividedBy(4));
     }
 
-    /** The best setting that is clearly faster, and rides out only shorter pauses: what patience costs. */
+    /** Returns the best setting for half the tolerated pause, if it fails over faster. */
     public Optional<Forecast> faster(Forecast than) {
         return best(than.riddenOut().dividedBy(2)).filter(each -> each.median().compareTo(than.median()) < 0);
     }
 
-    /** The settings that no other beats both in the outage and in the pause ridden out (Pareto front), fastest first. */
+    /** Returns the Pareto front of failover time and tolerated pause, fastest first. */
     public List<Forecast> front() {
         List<Forecast> front = new ArrayList<>();
         Duration longest = Duration.ZERO;

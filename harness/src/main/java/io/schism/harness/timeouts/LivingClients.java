@@ -22,15 +22,15 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /**
- * Clients of a real cluster that keep leases alive, while they pause themselves, or the leader pauses or is lost. A keep-alive follows a third of the
- * lease after the last answer; without an answer the client asks the next node. Used by one thread.
+ * Keeps leases alive while the clients pause or the leader pauses or fails. Each client sends a keep-alive a third of
+ * the TTL after the last response, and tries the next node on an error. Not thread-safe.
  */
 public final class LivingClients implements AutoCloseable {
     private static final int CLIENTS = 12;
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** What may end the lease of a client that lives. */
+    /** A disruption that may expire a live client's lease. */
     public enum Trouble {
         CLIENT_PAUSES("A pause of the client"),
         LEADER_PAUSES("A pause of the leader"),
@@ -53,7 +53,7 @@ public final class LivingClients implements AutoCloseable {
         }
     }
 
-    /** How many leases ended, of how many. */
+    /** The number of expired leases and the total. */
     public record Ended(int leases, int of) {
         private Ended and(boolean one) {
             return new Ended(leases + (one ? 1 : 0), of + 1);
@@ -101,7 +101,7 @@ public final class LivingClients implements AutoCloseable {
     /**
      * Troubles all clients again and again, in turn with each {@link Trouble}.
      *
-     * @param session the time-out of their leases
+     * @param session the timeout of their leases
      * @param pause how long clients and leaders stand still; zero for not at all
      * @param budget after this time nothing new begins
      */
@@ -170,7 +170,7 @@ public final class LivingClients implements AutoCloseable {
         return ended;
     }
 
-    /** Keeps one lease alive until a keep-alive succeeds after the trouble, or it is gone. Sends nothing from {@code pauses} until {@code resumes}. */
+    /** Returns whether one lease expires. Sends no keep-alives from {@code pauses} until {@code resumes}. */
     private Optional<Boolean> ends(List<Session> nodes, Duration session, long first, long pauses, long resumes) {
         long limit = first + session.plus(PATIENCE).toNanos();
         int node = 0;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 
 /**
- * A cluster on this machine that stays up while its leader is lost again and again. The next leader is lost only when all is whole again: all nodes
- * name one leader and one term, and a write succeeds through each. Used by one thread.
+ * Fails a cluster's leader repeatedly. Before each fault, all nodes must agree on leader and term and accept a write.
+ * Not thread-safe.
  */
 public final class LostLeaders implements AutoCloseable {
     /** How long the others go on without the lost leader, so that it has missed writes when it comes back. */
@@ -26,7 +26,7 @@ public final class LostLeaders implements AutoCloseable {
      * Starts the cluster and waits until it serves.
      *
      * @param directory new; keeps the nodes' logs
-     * @throws IllegalArgumentException when the system refuses these time-outs, in one line
+     * @throws IllegalArgumentException when the system refuses these timeouts, in one line
      * @throws EnvironmentException when the cluster does not come up
      */
     public LostLeaders(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
@@ -93,7 +93,7 @@ public final class LostLeaders implements AutoCloseable {
         }
     }
 
-    /** Ends the cluster; its logs stay. Calling it again does nothing. */
+    /** Stops the cluster and keeps its logs. Idempotent. */
     @Override
     public void close() {
         cluster.close();

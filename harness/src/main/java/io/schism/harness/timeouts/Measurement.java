@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * What real lost leaders have shown at one setting. Immutable.
+ * The measured failovers of one setting. Immutable.
  *
  * @param timeouts the setting
  * @param lost one entry for each lost leader
@@ -97,17 +97,17 @@ public record Measurement(
         return new Measurement(timeouts, List.of(), 0, 0, 0, problem, Consistency.NONE);
     }
 
-    /** Whether the cluster broke a promise at this setting. */
+    /** Returns whether the client history violates linearizability. */
     public boolean broke() {
         return consistency.verdict() == Verdict.INVALID;
     }
 
-    /** Whether there is something to say. */
+    /** Returns whether no failover was measured. */
     public boolean isEmpty() {
         return lost.isEmpty();
     }
 
-    /** How long nobody could write. */
+    /** Returns the distribution of failover times. */
     public Spread outages() {
         return new Spread(lost.stream().map(LostLeader::outage).toList());
     }
@@ -119,7 +119,7 @@ public record Measurement(
         return known.isEmpty() ? Optional.empty() : Optional.of(new Spread(known).median());
     }
 
-    /** From the first notice to the first write: what time-outs do not set. */
+    /** From the first notice to the first write: what timeouts do not set. */
     Optional<Duration> recovery() {
         return median(each -> each.noticed().map(noticed -> each.outage().minus(noticed)));
     }
@@ -141,12 +141,12 @@ public record Measurement(
                 consistency.and(later.consistency));
     }
 
-    /** The same, ended early for this reason. */
+    /** Returns a copy that is marked as aborted for this reason. */
     Measurement brokenOff(String reason) {
         return new Measurement(timeouts, lost, pauses, pausesWithElection, needless, Optional.of(reason), consistency);
     }
 
-    /** What the files of a cluster tell, also of one whose measurement was interrupted. */
+    /** Reads a measurement, possibly an interrupted one, from a cluster's directory. */
     static Measurement read(Timeouts timeouts, Path directory) {
         TrialLog log = TrialLog.read(directory);
         List<RoleChange> roles = RoleLog.read(directory.resolve("roles.jsonl"));

@@ -20,16 +20,15 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Writes through every node at fixed times, whether earlier writes were answered or not (open loop): a client that waits for a lost leader would
- * otherwise hide when the cluster serves again. Each write has a short deadline. Beside them, every node is asked for what was written last. All is
- * recorded as the history of a few registers. Safe for several threads.
+ * Writes through every node at a fixed rate (open loop), so that a client blocked on a failed leader cannot hide the
+ * recovery. Also reads the latest key from every node, and records a register history. Thread-safe.
  */
 final class Probes implements AutoCloseable {
     private static final int MOST_THREADS = 10;
 
     private static final long PATIENCE_MS = 2000;
 
-    /** Few, so that a read soon meets a key whose last write an old leader has missed; more than one, so that a lost write is not hidden by the next. */
+    /** Few enough that reads soon expose a stale leader, but enough that a lost write is not overwritten at once. */
     private static final int KEYS = 20;
 
     private static final long BETWEEN_READS = 50_000_000;

@@ -40,10 +40,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 
-/**
- * A real cluster under the conditions that were asked for, with writes through every node all the time. It can lose its leader again
- * and again. Used by one thread.
- */
+/** A running cluster under the requested conditions, with continuous writes through every node. Not thread-safe. */
 final class RealCluster implements AutoCloseable {
     /** What the clients did and saw, in the cluster's directory. */
     static final String HISTORY = "history.jsonl";
@@ -78,7 +75,7 @@ final class RealCluster implements AutoCloseable {
      * Starts the cluster and waits until it serves.
      *
      * @param directory new; keeps the nodes' logs
-     * @throws IllegalArgumentException when the system refuses these time-outs, in one line
+     * @throws IllegalArgumentException when the system refuses these timeouts, in one line
      * @throws EnvironmentException when the cluster does not come up
      */
     RealCluster(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
@@ -172,7 +169,7 @@ final class RealCluster implements AutoCloseable {
         return System.nanoTime() - origin;
     }
 
-    /** What the cluster should have suffered and, by its counters, has not; empty when all is proven. */
+    /** Returns why the packet loss or disk delay could not be verified; empty if both took effect. */
     Optional<String> unproven() {
         if (loss.filter(packets -> packets.dropped() == 0).isPresent()) {
             return Optional.of("no packet was lost in so short a time; give a longer --budget or more --loss");
@@ -182,7 +179,7 @@ final class RealCluster implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Waits for a random part of the time after which the followers' waits repeat themselves, so that faults meet them at any point. */
+    /** Sleeps for a random part of the followers' timer cycle, so that faults hit every phase of it. */
     void anyMoment() {
         sleep(Duration.ofNanos(random.nextLong(cycle.toNanos() + 1)));
     }
@@ -212,7 +209,7 @@ final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** Takes the leader away; returns what brings it back. */
+    /** Fails the leader and returns the action that heals it. */
     Runnable inject(Node leader, Way way) {
         return switch (way) {
             case KILL -> {
@@ -234,7 +231,7 @@ final class RealCluster implements AutoCloseable {
         };
     }
 
-    /** Waits until all is whole for some time; who leads then. */
+    /** Waits until the cluster is healthy and stable, and returns its leader. */
     Leader whole() {
         long limit = System.nanoTime() + patience.toNanos();
         long since = System.nanoTime();
@@ -305,7 +302,7 @@ final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** Ends the cluster; its logs stay. Calling it again does nothing. */
+    /** Stops the cluster and keeps its logs. Idempotent. */
     @Override
     public void close() {
         boolean interrupted = Thread.interrupted(); // even after an interrupt, wait for the nodes to end

@@ -29,7 +29,7 @@ public record Recommendation(
         rules = List.copyOf(rules);
     }
 
-    /** What real lost leaders have shown at the recommended setting, apart from the calibration. */
+    /** Returns the measurement of the recommended setting, excluding the calibration. */
     public Optional<Measurement> confirmation() {
         return chosen.flatMap(setting -> measured.stream()
                 .skip(1)
@@ -37,7 +37,7 @@ public record Recommendation(
                 .findFirst());
     }
 
-    /** What real lost leaders have shown at the default setting; empty when too few were lost to say anything. */
+    /** Returns the measurement of the default setting; empty if it has too few failovers. */
     public Optional<Measurement> usual() {
         return measured.stream()
                 .filter(each -> each.timeouts().equals(conditions.usual())
@@ -55,7 +55,7 @@ public record Recommendation(
                 .reduce((first, last) -> last));
     }
 
-    /** Valid when enough real lost leaders and pauses have confirmed the setting; invalid when no setting will do, or the cluster broke a promise there. */
+    /** Returns valid if measurements confirm the setting; invalid if none qualifies or it violated consistency. */
     public Verdict verdict() {
         if (chosen.isEmpty() || confirmation().filter(Measurement::broke).isPresent()) {
             return Verdict.INVALID;

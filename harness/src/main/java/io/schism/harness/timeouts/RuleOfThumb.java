@@ -34,8 +34,8 @@ public record RuleOfThumb(String rule, String outcome) {
         Timeouts best = chosen.timeouts();
         List<RuleOfThumb> rules = new ArrayList<>();
         String heartbeats = "Heartbeat of 0.5 to 1.5 round trips (etcd)";
-        String trips = "Election time-out of ten round trips or more (etcd)";
-        String deviations = "Election time-out of the mean round trip and two deviations (Dynatune)";
+        String trips = "Election timeout of ten round trips or more (etcd)";
+        String deviations = "Election timeout of the mean round trip and two deviations (Dynatune)";
         Spread roundTrips = roundTrips(conditions, seed);
         long roundTrip = conditions.roundTrip().plus(conditions.jitter()).toMillis();
         if (roundTrip < 5) {
@@ -55,10 +55,10 @@ public record RuleOfThumb(String rule, String outcome) {
             rules.add(new RuleOfThumb(deviations, judged(quick, chosen, pause, simulated)));
         }
         Timeouts five = new Timeouts(best.election().dividedBy(5), best.election());
+        rules.add(
+                new RuleOfThumb("Election timeout of five heartbeats or more", judged(five, chosen, pause, simulated)));
         rules.add(new RuleOfThumb(
-                "Election time-out of five heartbeats or more", judged(five, chosen, pause, simulated)));
-        rules.add(new RuleOfThumb(
-                "Session time-out above two heartbeats and the slowest of 100 round trips",
+                "Session timeout above two heartbeats and the slowest of 100 round trips",
                 session(conditions, best.heartbeat(), roundTrips.percentile(99), pause, seed)));
         return rules;
     }

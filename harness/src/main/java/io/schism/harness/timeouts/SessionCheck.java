@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Judges the time-out of a session: a client that lives must not lose its lease. Only etcd has leases. Immutable.
+ * Judges the timeout of a session: a client that lives must not lose its lease. Only etcd has leases. Immutable.
  *
  * @param conditions what the cluster has to live with
  * @param timeouts of the cluster that keeps the session
- * @param session its time-out
+ * @param session its timeout
  * @param pause the longest pause of the client, or of the leader, that must not end it; zero when nothing is demanded
  */
 public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration session, Duration pause) {
@@ -26,7 +26,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
         }
     }
 
-    /** What is wrong whatever a measurement would say, so that no cluster has to be started. Empty for a time-out that may work. */
+    /** Returns the problems that are evident without starting a cluster; empty if the timeout may work. */
     public List<String> wrongByItself() {
         if (session.toMillis() % 1000 != 0) {
             return List.of("etcd counts leases in whole seconds: take " + Timeouts.words(wholeSeconds(session)) + ".");
@@ -36,12 +36,12 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
                 session, wholeSeconds(timeouts.election().multipliedBy(3).dividedBy(2)));
         return pause.compareTo(given) < 0
                 ? List.of()
-                : List.of("The session time-out (" + Timeouts.words(given) + ") is not above the pause ("
+                : List.of("The session timeout (" + Timeouts.words(given) + ") is not above the pause ("
                         + Timeouts.words(pause) + "): a client that is paused for that long always loses its lease. "
                         + mend(1));
     }
 
-    /** Holds real leases against the demand; the simulation adds the pauses that came at a harmless moment. */
+    /** Checks that no lease expired. The simulation covers pause timings that the measurement missed. */
     public Judgement judge(LivingClients.Found found, long seed) {
         List<String> wrong = new ArrayList<>();
         for (Trouble trouble : Trouble.values()) {
@@ -67,7 +67,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
         if (found.problem().isPresent()) {
             return new Judgement(
                     Verdict.UNKNOWN,
-                    List.of("The measurement broke off: " + found.problem().get()));
+                    List.of("The measurement was aborted: " + found.problem().get()));
         }
         for (Trouble trouble : Trouble.of(pause)) {
             if (found.ended(trouble).of() < Check.FEWEST) {
@@ -80,7 +80,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
         return new Judgement(Verdict.VALID, List.of());
     }
 
-    /** The share of leases that a pause of their client ends, with the time-out that etcd granted. */
+    /** The share of leases that a pause of their client ends, with the timeout that etcd granted. */
     public double simulated(LivingClients.Found found, long seed) {
         return SessionForecast.usual(conditions, Grid.max(session, found.granted()))
                 .ended(pause, seed);

@@ -6,7 +6,7 @@ import java.util.SplittableRandom;
 
 /**
  * A client that keeps a session (a lease, a lock) alive, simulated: it sends a keep-alive some time after the answer to the last one, and the session
- * ends when the servers have not heard of it for longer than its time-out. Immutable.
+ * ends when the servers have not heard of it for longer than its timeout. Immutable.
  *
  * @param conditions of the network between client and servers
  * @param timeout of the session
@@ -16,7 +16,7 @@ public record SessionForecast(Conditions conditions, Duration timeout, Duration 
     private static final int TRIALS = 2_000;
     private static final long STEP = Duration.ofMillis(10).toNanos();
 
-    /** With a keep-alive after each third of the time-out, as the clients of etcd send them. */
+    /** With a keep-alive after each third of the timeout, as the clients of etcd send them. */
     static SessionForecast usual(Conditions conditions, Duration timeout) {
         return new SessionForecast(conditions, timeout, timeout.dividedBy(3));
     }
@@ -37,7 +37,7 @@ public record SessionForecast(Conditions conditions, Duration timeout, Duration 
         return (double) ended / TRIALS;
     }
 
-    /** The shortest time-out, to 10 ms, that ends no session when its client stands still for this long. */
+    /** The shortest timeout, to 10 ms, that ends no session when its client stands still for this long. */
     static Duration least(Conditions conditions, Duration pause, long seed) {
         long low = 0;
         long high =

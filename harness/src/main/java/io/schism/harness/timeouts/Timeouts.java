@@ -4,10 +4,10 @@ import io.schism.checkers.Amounts;
 import java.time.Duration;
 
 /**
- * A heartbeat interval and an election time-out.
+ * A heartbeat interval and an election timeout.
  *
  * @param heartbeat time between two heartbeats of a leader
- * @param election election time-out as the system's users set it: the shortest wait of a follower in etcd, the longest in Apache Ratis
+ * @param election election timeout as the system's users set it: the shortest wait of a follower in etcd, the longest in Apache Ratis
  */
 public record Timeouts(Duration heartbeat, Duration election) {
     /** {@code 50 ms/500 ms}. */

@@ -100,7 +100,7 @@ public final class Tuning {
             }
             chosen = safer.get();
             narrator.accept((found.broke()
-                            ? "the cluster broke its promise"
+                            ? "the cluster violated linearizability"
                             : "a pause of " + Timeouts.words(pause) + " cost an election")
                     + "; going on with " + chosen.timeouts());
             found = measure("confirming", chosen.timeouts(), pause, 0.6);

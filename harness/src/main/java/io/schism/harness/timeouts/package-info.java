@@ -1,5 +1,5 @@
 /**
- * Which heartbeat and election time-out? {@link io.schism.harness.timeouts.LostLeaders} takes a real cluster's leader away again and again and measures
+ * Which heartbeat and election timeout? {@link io.schism.harness.timeouts.LostLeaders} takes a real cluster's leader away again and again and measures
  * how long nobody can write. {@link io.schism.harness.timeouts.Check} judges one setting by that, {@link io.schism.harness.timeouts.Tuning} finds the best.
  */
 @NullMarked

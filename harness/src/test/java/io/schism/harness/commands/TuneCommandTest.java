@@ -18,7 +18,7 @@ class TuneCommandTest {
         CommandRun run = CommandRun.of("tune", "--check", "heartbeat=10ms,election-timeout=60ms", "--rtt", "80ms");
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
-        assertThat(run.out()).contains("INVALID  The election time-out (60 ms) is not above the round trip (80 ms)");
+        assertThat(run.out()).contains("INVALID  The election timeout (60 ms) is not above the round trip (80 ms)");
     }
 
     @Test
@@ -26,7 +26,7 @@ class TuneCommandTest {
         CommandRun run = CommandRun.of("tune", "--check", "session-timeout=2s", "--pause", "3s");
 
         assertThat(run.exit()).isEqualTo(ExitCode.INVALID.number());
-        assertThat(run.out()).contains("INVALID  The session time-out (2 s) is not above the pause (3 s)");
+        assertThat(run.out()).contains("INVALID  The session timeout (2 s) is not above the pause (3 s)");
     }
 
     @Test

@@ -106,7 +106,8 @@ class CheckTest {
         Judgement judgement = check(USUAL, 40, 0).judge(judged(Verdict.INVALID, "read 3 on key 1"), simulated(900));
 
         assertThat(judgement)
-                .isEqualTo(new Judgement(Verdict.INVALID, List.of("The cluster broke its promise: read 3 on key 1.")));
+                .isEqualTo(new Judgement(
+                        Verdict.INVALID, List.of("The cluster violated linearizability: read 3 on key 1.")));
     }
 
     @Test

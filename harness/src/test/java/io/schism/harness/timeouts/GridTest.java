@@ -120,7 +120,7 @@ class GridTest {
         return rules.get(rules.size() - 1).outcome();
     }
 
-    /** A world where outage and patience depend on the election time-out alone. */
+    /** A world where outage and patience depend on the election timeout alone. */
     private static Forecast byTimeout(Timeouts timeouts) {
         Duration election = timeouts.election();
         return new Forecast(

@@ -27,7 +27,7 @@ class SessionCheckTest {
         assertThat(check(2, 3).wrongByItself())
                 .singleElement()
                 .asString()
-                .contains("The session time-out (2 s) is not above the pause (3 s)", "Take at least 5 s.");
+                .contains("The session timeout (2 s) is not above the pause (3 s)", "Take at least 5 s.");
         assertThat(check(5, 3).wrongByItself()).isEmpty();
     }
 
@@ -44,7 +44,7 @@ class SessionCheckTest {
 
     @Test
     void simulatesHowOftenAPauseEndsASession() {
-        // The last keep-alive was up to a third of the time-out ago, so this pause is too long for half of them.
+        // The last keep-alive was up to a third of the timeout ago, so this pause is too long for half of them.
         assertThat(check(6, 5).simulated(found(0, 40), 1)).isBetween(0.45, 0.55);
         assertThat(check(6, 3).simulated(found(0, 40), 1)).isZero();
         assertThat(check(6, 7).simulated(found(0, 40), 1)).isEqualTo(1);

@@ -13,11 +13,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an operator asks about time-outs, answered by simulation.
+ * Simulated failover times and pause tolerance.
  *
- * @param riddenOut the longest pause of the leader that cost no election, even while no client writes
- * @param pause the pause that was asked for, if any
- * @param elections the share of such pauses that cost an election
+ * @param riddenOut the longest leader pause that causes no election, even in an idle cluster
+ * @param pause the value of {@code --pause}, if any
+ * @param elections the fraction of such pauses that cause an election
  */
 record ElectionForecast(
         int trials,
@@ -28,7 +28,7 @@ record ElectionForecast(
     private static final int PAUSES = 1000;
 
     static ElectionForecast of(ClusterModel model, int trials, long seed, @Nullable Duration pause) {
-        ClusterModel idle = model.withClients(false); // which notices a pause first
+        ClusterModel idle = model.withClients(false); // an idle cluster detects a pause soonest
         return new ElectionForecast(
                 trials,
                 Outages.simulate(model, trials, seed),
@@ -37,20 +37,20 @@ record ElectionForecast(
                 pause == null ? 0 : LeaderPauses.elections(idle, pause, PAUSES, seed));
     }
 
-    /** For people; {@code nodes} is how many there were. */
+    /** Formats the forecast for the console. */
     String text(String conditions, int nodes) {
         StringBuilder text = new StringBuilder(conditions).append("\n\n");
         Times served = outages.served();
         if (outages.givenUp() > 0.5) {
-            return text.append("These time-outs do not work: in ")
+            return text.append("These timeouts do not work: in ")
                     .append(percent(outages.givenUp()))
                     .append(" of ")
                     .append(Amounts.count(trials, "trial"))
                     .append(" the cluster did not recover. ")
                     .append(
                             nodes == 2
-                                    ? "Of two nodes, the one that is left is no majority.\n"
-                                    : "The election time-out must be well above a round trip and a write to the disk together.\n")
+                                    ? "One of two nodes is not a quorum.\n"
+                                    : "The election timeout must be well above a round trip and a write to the disk together.\n")
                     .toString();
         }
         text.append("When the leader is lost, writes stop for ")

@@ -30,13 +30,13 @@ final class ElectionSteps {
     private final List<Line> lines = new ArrayList<>();
     private final List<Done> faults = new ArrayList<>();
 
-    /** A moment and what happened in it; {@code step} is null when a fault began or ended. */
+    /** A trace entry; {@code step} is null for the start or end of a fault. */
     private record Line(long nanos, String words, @Nullable Step step) {}
 
     /** A fault that was injected; {@code to} is when it ended, or the end. */
     private record Done(ScriptedFault.Hit hit, long from, long to) {}
 
-    /** What is done to the cluster at a moment. */
+    /** An action scheduled at a simulated time. */
     private record Order(Duration at, Runnable what) {}
 
     private ElectionSteps(ClusterModel model, long seed, List<ScriptedFault> script, @Nullable Duration limit) {
@@ -102,7 +102,7 @@ final class ElectionSteps {
         return text.toString();
     }
 
-    /** Leaves out what a fault did, because the line of the fault says it, and writes, because there are too many. */
+    /** Omits a fault's direct effects, which its own line describes, and writes, which are too numerous. */
     private static boolean isTold(Line line) {
         return line.step == null
                 || switch (line.step.kind()) {
@@ -141,10 +141,10 @@ final class ElectionSteps {
         return "n" + (node + 1);
     }
 
-    /** What the template prints. */
+    /** The template's view model. */
     private record Model(String conditions, Drawing cluster, List<Row> rows) {}
 
-    /** What the part of the template that draws a cluster asks for. */
+    /** The view model of the cluster diagram. */
     private record Drawing(boolean empty, String cause, String messages) {}
 
     private record Row(String time, String words, boolean fault) {}

@@ -18,12 +18,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A fault for a simulated cluster, as its user writes it: {@code 2s partition leader from others for 5s}.
+ * A fault in a simulation, such as {@code 2s partition leader from others for 5s}.
  *
- * @param at when it begins
- * @param who whom it hits: {@code n1}, {@code n1,n2}, {@code leader} or {@code others}
- * @param others the other side of a cut; empty for the others
- * @param hold how long it lasts, or null for the rest of the time
+ * @param at the start time
+ * @param who the target: {@code n1}, {@code n1,n2}, {@code leader} or {@code others}
+ * @param others the other side of a partition; empty for other faults
+ * @param hold the duration, or null if the fault is never healed
  */
 record ScriptedFault(
         Duration at,
@@ -90,7 +90,7 @@ record ScriptedFault(
                         + "' is not a duration; write it as " + Durations.EXAMPLES));
     }
 
-    /** What it hits at this moment, as everybody may have changed roles. */
+    /** Resolves the targets against the current roles. */
     Hit aim(Simulation simulation, int nodes) {
         List<Integer> first = who.equals("others") ? List.of() : nodes(who, simulation);
         List<Integer> second = others.equals("others") || others.isEmpty() ? List.of() : nodes(others, simulation);
@@ -147,7 +147,7 @@ record ScriptedFault(
             }
         }
 
-        /** In words: {@code n1 cut off from n2, n3}. */
+        /** Describes the fault, such as {@code n1 killed}. */
         String words() {
             if (who.isEmpty() || (!fault.others.isEmpty() && others.isEmpty())) {
                 return "nothing happens: there is no leader";

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism simulate}: what time-outs mean, without a cluster. */
+/** {@code schism simulate}: estimates the effect of timeouts without starting a cluster. */
 @Command(
         name = "simulate",
         sortOptions = false,
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
             "The result is simulated, not measured. docs/how-to/simulate-elections.md says how accurate it is."
         })
 public final class SimulateCommand extends Subcommand {
-    /** Whose elections. */
+    /** The Raft implementation to simulate. */
     enum Elections {
         ETCD,
         RATIS,
@@ -190,16 +190,16 @@ public final class SimulateCommand extends Subcommand {
     private static Path writable(Path file) {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || !Files.isWritable(directory) || Files.isDirectory(file)) {
-            throw new UsageException("--page (" + file + ") cannot be written; give a file in a folder that is there");
+            throw new UsageException("--page (" + file + ") cannot be written; give a file in an existing directory");
         }
         return file;
     }
 
-    /** What was simulated, in words: the first line of every result. */
+    /** Describes the simulated conditions for the first line of the output. */
     private String conditions() {
         String waits = system == Elections.PAPER
-                ? "election time-out " + time(electionTimeout) + " to " + time(electionTimeout.multipliedBy(2))
-                : "heartbeat " + time(heartbeat()) + ", election time-out " + time(electionTimeout)
+                ? "election timeout " + time(electionTimeout) + " to " + time(electionTimeout.multipliedBy(2))
+                : "heartbeat " + time(heartbeat()) + ", election timeout " + time(electionTimeout)
                         + (noPreVote ? ", no pre-vote" : "");
         String name =
                 switch (system) {

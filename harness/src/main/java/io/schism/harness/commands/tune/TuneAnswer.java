@@ -25,13 +25,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code schism tune} answers: the sentence first, then flags, figures and rules; as text, as a page, as JSON.
+ * Renders the result of {@code schism tune} as text, HTML or JSON.
  *
- * @param software what was measured, with its version
- * @param machine what to say about this machine, or empty
+ * @param software the name and version of the measured system
+ * @param machine a note about the test machine, or empty
  */
 record TuneAnswer(Recommendation found, Way way, String software, String machine) {
-    /** Of fewer lost leaders, the slowest in ten is the slowest of all. */
+    /** With fewer failovers than this, p90 equals the maximum. */
     private static final int TEN = 10;
 
     /** Lines to copy. */
@@ -55,9 +55,9 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
             int needless) {}
 
     /**
-     * What was measured at one setting, as an operator reads it.
+     * Summarizes the measurement of one setting.
      *
-     * @param software what was measured, with its version
+     * @param software the name and version of the measured system
      */
     static String sentence(Measurement measured, String software) {
         Spread outages = measured.outages();
@@ -71,7 +71,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 + software + ".";
         if (measured.needless() > 0) {
             text += " " + Amounts.count(measured.needless(), "more election")
-                    + " came without a fault: a machine was too busy for the time-out, or a node came back late.";
+                    + " came without a fault: a machine was too busy for the timeout, or a node came back late.";
         }
         return text;
     }
@@ -95,11 +95,11 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                                 + " cause none.");
     }
 
-    /** Whether the clients saw what a store must show, and how much was judged. */
+    /** Describes the consistency verdict and the number of operations checked. */
     static String judged(List<Measurement> all) {
         List<String> out = all.stream()
                 .filter(Measurement::broke)
-                .map(each -> each.timeouts() + " is out: the cluster broke its promise there: "
+                .map(each -> each.timeouts() + " is out: the cluster violated linearizability: "
                         + each.consistency().reason() + ".")
                 .toList();
         if (!out.isEmpty()) {
@@ -137,7 +137,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         pauses(measured, found.pause(), chosen).ifPresent(sentences::add);
         measured.problem()
                 .ifPresent(problem ->
-                        sentences.add("This is not confirmed, because the measurement broke off: " + problem + "."));
+                        sentences.add("This is not confirmed, because the measurement was aborted: " + problem + "."));
         if (measured.lost().size() < Check.FEWEST) {
             sentences.add("That is too little to confirm it; give a longer --budget.");
         }
@@ -156,7 +156,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         String text =
                 name + " stops writes for " + Timeouts.words(other.outages().median());
         if (other.broke()) {
-            return text + ", but the cluster broke its promise there.";
+            return text + ", but the cluster violated linearizability.";
         }
         if (other.pauses() == 0) {
             return text + ".";
@@ -177,7 +177,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         return found.chosen().filter(best -> found.verdict() != Verdict.INVALID);
     }
 
-    /** For the system that was measured. None for a setting that is out. */
+    /** Returns the configuration for the recommended setting; empty if there is none. */
     List<Flags> flags() {
         return recommended().map(Forecast::timeouts).stream()
                 .map(best -> {
@@ -327,7 +327,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         return data;
     }
 
-    /** What the template prints. */
+    /** The template's view model. */
     private record Model(
             String verdict,
             String word,
@@ -353,7 +353,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         Model model = new Model(
                 verdict.word(),
                 word,
-                "Heartbeat and election time-out" + (verdict == Verdict.UNKNOWN ? " (not confirmed)" : ""),
+                "Heartbeat and election timeout" + (verdict == Verdict.UNKNOWN ? " (not confirmed)" : ""),
                 answer(),
                 conditions(),
                 how
@@ -363,6 +363,6 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 flags(),
                 rows(),
                 found.rules());
-        return Page.withTimeouts("Time-outs: " + word, "tune", model, data());
+        return Page.withTimeouts("Timeouts: " + word, "tune", model, data());
     }
 }

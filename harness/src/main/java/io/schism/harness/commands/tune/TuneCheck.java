@@ -24,9 +24,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code schism tune --check}: measures one setting, and says what it found.
+ * {@code schism tune --check}: measures one setting and reports the verdict.
  *
- * @param machine what to say about this machine, or empty
+ * @param machine a note about the test machine, or empty
  */
 record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, String machine) {
     private static final int MOST = 60;
@@ -56,7 +56,7 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, 
         return tell(check.judge(measured, forecast), new Seen(software, measured, forecast), out, json);
     }
 
-    /** What is measured; refuses a setting that it does not take. */
+    /** Returns the system's name and version, or throws a usage error if it rejects the setting. */
     static String software(Conditions conditions, Timeouts timeouts) {
         try {
             return conditions.software(timeouts);
@@ -91,7 +91,7 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, 
                 + (judgement.findings().isEmpty()
                         ? check.timeouts()
                                 + (demands
-                                        ? " does what you demand."
+                                        ? " meets the requirements."
                                         : " works: the cluster recovered from each loss of its leader.")
                         : String.join("\n         ", judgement.findings())));
         if (seen != null && !seen.measured.isEmpty()) {

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code schism tune}: heartbeat and election time-out, by lost leaders of a real cluster. */
+/** {@code schism tune}: chooses the heartbeat interval and election timeout from failovers of a real cluster. */
 @Command(
         name = "tune",
         sortOptions = false,
@@ -337,7 +337,7 @@ public final class TuneCommand extends Subcommand {
                         TuneJson.millis(conditions.sync()));
     }
 
-    /** What other programs on this machine do to the measurement, in a sentence; empty when they leave a processor free. */
+    /** Returns a warning if the load average may distort the measurement, otherwise an empty string. */
     private static String busy() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
         int processors = Runtime.getRuntime().availableProcessors();
@@ -377,9 +377,9 @@ public final class TuneCommand extends Subcommand {
     }
 
     /**
-     * What {@code --check} judges.
+     * The parsed value of {@code --check}.
      *
-     * @param session the time-out of a session, which is judged instead of the others when it is given
+     * @param session the session timeout; if present, it is checked instead of the other timeouts
      */
     record Asked(Timeouts timeouts, Optional<Duration> session) {}
 

@@ -104,7 +104,7 @@ record TuneComparison(
                         + " came without a fault.");
             }
         }
-        lines.add("Outages are those that your client sees, with its own time-out. Nothing was simulated.");
+        lines.add("Outages are those that your client sees, with its own timeout. Nothing was simulated.");
         lines.add(machine);
         return String.join("\n", lines).stripTrailing();
     }

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** All that decides what a search for time-outs does. Its folder keeps it, so that the same command finds an interrupted one again. */
+/** The inputs of a search. They are stored in its directory, so that the same command can resume it. */
 record TunePlan(Conditions conditions, String software, Duration pause, Way way, Duration budget, long seed) {
     private static final String NAME = "plan.txt";
 
-    /** The newest folder among these with the same plan and no result. */
+    /** Returns the newest subdirectory that has the same plan and no result. */
     Optional<Path> unfinished(Path folders) throws IOException {
         if (!Files.isDirectory(folders)) {
             return Optional.empty();

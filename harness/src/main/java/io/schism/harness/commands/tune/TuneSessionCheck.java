@@ -22,9 +22,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code schism tune --check session-timeout=…}: keeps leases alive, and says how many ended all the same.
+ * {@code schism tune --check session-timeout=…}: reports how many leases expire despite keep-alives.
  *
- * @param machine what to say about this machine, or empty
+ * @param machine a note about the test machine, or empty
  */
 record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed, Path folder, String machine) {
     /** Returns the exit code. */
@@ -53,13 +53,13 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
             out.println();
             out.println(judgement.verdict().word().toUpperCase(Locale.ROOT) + "  "
                     + (judgement.findings().isEmpty()
-                            ? "A session time-out of " + Timeouts.words(check.session()) + " does what you demand."
+                            ? "A session timeout of " + Timeouts.words(check.session()) + " meets the requirements."
                             : String.join("\n         ", judgement.findings())));
             if (found != null) {
                 Trouble.of(check.pause()).forEach(trouble -> out.println(sentence(trouble, found)));
                 if (found.granted().compareTo(check.session()) > 0) {
                     out.println("etcd granted " + Timeouts.words(found.granted())
-                            + " instead: no lease may be shorter than one and a half election time-outs.");
+                            + " instead: no lease may be shorter than one and a half election timeouts.");
                 }
                 if (!machine.isEmpty()) {
                     out.println(machine);

@@ -34,7 +34,7 @@ class TuneAnswerTest {
                         "With 50 ms/500 ms and pre-vote, losing the leader stops writes for about 700 ms (one time in ten, 700 ms or"
                                 + " more). Measured on 40 lost leaders of the system 1.2.3. A pause of the leader of 400 ms caused no"
                                 + " election in 40 cases; in the simulation, pauses up to 450 ms cause none. The default, 100 ms/1 s, stops"
-                                + " writes for 1.3 s. 20 ms/200 ms stops writes for 300 ms, but the cluster broke its promise there.");
+                                + " writes for 1.3 s. 20 ms/200 ms stops writes for 300 ms, but the cluster violated linearizability.");
     }
 
     @Test
@@ -77,7 +77,7 @@ class TuneAnswerTest {
     @Test
     void saysWhichSettingIsOutBecauseTheClusterBrokeItsPromise() {
         String broken =
-                "20 ms/200 ms is out: the cluster broke its promise there: read 3 on key 1 cannot be explained.";
+                "20 ms/200 ms is out: the cluster violated linearizability: read 3 on key 1 cannot be explained.";
 
         assertThat(answer("etcd").text()).contains(broken, "<- OUT");
         assertThat(answer("etcd").page()).contains(broken, ">rejected</strong>");
@@ -128,7 +128,7 @@ class TuneAnswerTest {
 
         assertThat(new TuneCheck(check, Way.KILL, Duration.ofMinutes(1), 1, Path.of("runs"), "")
                         .text(check.judge(seen.measured(), seen.simulated()), seen))
-                .startsWith("VALID  50 ms/500 ms does what you demand.")
+                .startsWith("VALID  50 ms/500 ms meets the requirements.")
                 .contains(
                         "A pause of the leader of 400 ms caused no election in 20 cases; in the simulation, pauses up to"
                                 + " 450 ms cause none.");
