@@ -20,7 +20,7 @@ import java.util.List;
 /**
  * Loads a cluster on this machine with the register workload, as fast as possible, in three ways: by the harness, by a bare loop through the
  * same proxies, and by a bare loop that bypasses the proxies between clients and nodes. The three take turns in short slices, so that other
- * load on the machine hits all of them. Links between nodes always go through the proxies. Used by one thread.
+ * load on the machine hits all of them. Links between nodes always go through the proxies. Not thread-safe.
  */
 public final class SystemBenchmark implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -141,7 +141,7 @@ public final class SystemBenchmark implements AutoCloseable {
         environment.close();
     }
 
-    /** Loads the cluster in slices of time, over its own connections. Used by one thread. */
+    /** Loads the cluster in slices of time, over its own connections. Not thread-safe. */
     interface Driver extends AutoCloseable {
         /** Makes calls for this long and adds the results to the tally. */
         void slice(Duration time, Tally tally);
@@ -151,7 +151,7 @@ public final class SystemBenchmark implements AutoCloseable {
     }
 
     /**
-     * What was measured with one number of processes.
+     * The results at one concurrency level.
      *
      * @param processes processes, each with its own connection
      * @param harness the register workload as a run does it: driven by the engine, recorded, with the nodes watched
@@ -169,7 +169,7 @@ public final class SystemBenchmark implements AutoCloseable {
             RelativeSpeed ofStraight) {}
 
     /**
-     * What one driver got done.
+     * The metrics of one driver.
      *
      * @param operations calls that were answered
      * @param errors calls that ended with an error of the store

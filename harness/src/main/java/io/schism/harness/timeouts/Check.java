@@ -45,7 +45,7 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         if (timeouts.election().compareTo(roundTrip) <= 0) {
             wrong.add("The election timeout (" + Timeouts.words(timeouts.election())
                     + ") is not above the round trip ("
-                    + Timeouts.words(roundTrip) + "): votes arrive when the next election has begun. Take at least "
+                    + Timeouts.words(roundTrip) + "): votes arrive when the next election has begun. Use at least "
                     + Timeouts.words(roundTrip.multipliedBy(4)) + ".");
             return wrong;
         }
@@ -107,13 +107,13 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         if (measured.lost().size() < FEWEST) {
             return new Judgement(
                     Verdict.UNKNOWN,
-                    List.of("Not enough leaders were lost in the time given: "
+                    List.of("Too few failovers were measured: "
                             + measured.lost().size() + ", and " + FEWEST + " are needed; give a longer --budget."));
         }
         if (measured.consistency().verdict() != Verdict.VALID) {
             return new Judgement(
                     Verdict.UNKNOWN,
-                    List.of("What the clients saw could not be judged: "
+                    List.of("The client history could not be checked: "
                             + measured.consistency().reason() + "."));
         }
         return new Judgement(Verdict.VALID, List.of());
@@ -123,8 +123,8 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         if (pause.isZero()) {
             return Optional.empty();
         }
-        String name = "A pause of the leader of " + Timeouts.words(pause) + " costs an election";
-        String mend = " Pauses up to " + Timeouts.words(simulated.riddenOut()) + " cost none (simulated).";
+        String name = "A leader pause of " + Timeouts.words(pause) + " causes an election";
+        String mend = " Pauses up to " + Timeouts.words(simulated.riddenOut()) + " cause none (simulated).";
         if (measured.pausesWithElection() > 0) {
             return Optional.of(name + ": it did in " + measured.pausesWithElection() + " of " + measured.pauses()
                     + " cases."
@@ -145,18 +145,18 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         }
         if ((conditions.lossIsSimulated() || conditions.diskIsSimulated())
                 && simulated.ninetieth().compareTo(limit) > 0) {
-            return Optional.of("With the loss and the disk that you gave, one lost leader in ten stops writes for "
-                    + Timeouts.words(simulated.ninetieth()) + " or more (simulated), and " + Timeouts.words(limit)
-                    + " are allowed.");
+            return Optional.of("With the loss and the disk that you gave, the p90 failover time is "
+                    + Timeouts.words(simulated.ninetieth()) + " (simulated); the limit is " + Timeouts.words(limit)
+                    + ".");
         }
         return Optional.empty();
     }
 
     static Optional<String> longOutage(Measurement measured, Duration limit) {
         if (!measured.isEmpty() && measured.outages().percentile(90).compareTo(limit) > 0) {
-            return Optional.of("One lost leader in ten stops writes for "
-                    + Timeouts.words(measured.outages().percentile(90)) + " or more, and " + Timeouts.words(limit)
-                    + " are allowed.");
+            return Optional.of("The p90 failover time is "
+                    + Timeouts.words(measured.outages().percentile(90)) + "; the limit is " + Timeouts.words(limit)
+                    + ".");
         }
         return Optional.empty();
     }

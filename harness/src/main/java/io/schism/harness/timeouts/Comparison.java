@@ -40,7 +40,7 @@ public record Comparison(Way way, Duration pause, Optional<Duration> longestOuta
     Row judge(String setting, Measurement measured) {
         List<String> unmet = new ArrayList<>();
         if (measured.pausesWithElection() > 0) {
-            unmet.add("A pause of the leader of " + Timeouts.words(pause) + " cost an election in "
+            unmet.add("A leader pause of " + Timeouts.words(pause) + " cost an election in "
                     + measured.pausesWithElection() + " of " + measured.pauses() + " cases.");
         }
         longestOutage.flatMap(limit -> Check.longOutage(measured, limit)).ifPresent(unmet::add);

@@ -82,7 +82,7 @@ public record Conditions(
         settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // in order, so that equal plans read the same
         for (String searched : List.of("heartbeat", "election-timeout", "pre-vote")) {
             if (!own(system) && settings.containsKey(searched)) {
-                throw new IllegalArgumentException("--set " + searched + " does not go here: tune sets it itself");
+                throw new IllegalArgumentException("--set " + searched + " is not allowed: tune sets it");
             }
         }
     }
@@ -93,7 +93,7 @@ public record Conditions(
     }
 
     /**
-     * The same system on these machines, with the network and the disks that they have.
+     * Returns a copy with the network and disk latencies measured on these hosts.
      *
      * @throws EnvironmentException when a machine refuses
      */
@@ -157,7 +157,7 @@ public record Conditions(
     }
 
     /**
-     * What is measured at this setting, with its version: {@code etcd 3.5.16}.
+     * Returns the system's name and version, such as {@code etcd 3.5.16}.
      *
      * @throws IllegalArgumentException when it refuses the setting, in one line
      * @throws EnvironmentException when it is not on this machine
@@ -237,7 +237,7 @@ public record Conditions(
     }
 
     /**
-     * The same cluster for the simulator, with pre-vote.
+     * Returns the simulation model of this cluster, with pre-vote.
      *
      * @param disk how long a write to the disk takes on average where the cluster was measured
      * @throws IllegalArgumentException when the system refuses these timeouts, in one line
@@ -256,7 +256,7 @@ public record Conditions(
         return Delay.atLeast(roundTrip.dividedBy(2).plus(LOOPBACK), jitter.dividedBy(2));
     }
 
-    /** Asked once: it takes a process of its own. */
+    /** Caches the probe for slow disks, which starts a process. */
     private static final class Disks {
         static final boolean CAN_BE_SLOWED = tried();
 

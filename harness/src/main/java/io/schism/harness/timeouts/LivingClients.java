@@ -32,9 +32,9 @@ public final class LivingClients implements AutoCloseable {
 
     /** A disruption that may expire a live client's lease. */
     public enum Trouble {
-        CLIENT_PAUSES("A pause of the client"),
-        LEADER_PAUSES("A pause of the leader"),
-        LEADER_LOST("The loss of the leader");
+        CLIENT_PAUSES("A client pause"),
+        LEADER_PAUSES("A leader pause"),
+        LEADER_LOST("A leader failure");
 
         private final String name;
 
@@ -47,7 +47,7 @@ public final class LivingClients implements AutoCloseable {
             return this == LEADER_LOST ? name : name + " of " + Timeouts.words(pause);
         }
 
-        /** Those that can happen with such a pause. */
+        /** Returns the disruptions to test with this pause. */
         public static List<Trouble> of(Duration pause) {
             return pause.isZero() ? List.of(LEADER_LOST) : List.of(values());
         }
@@ -61,7 +61,7 @@ public final class LivingClients implements AutoCloseable {
     }
 
     /**
-     * What was seen. Immutable.
+     * The lease expirations per disruption. Immutable.
      *
      * @param granted the time that the leases were really given
      * @param problem why it ended early, or empty
@@ -99,7 +99,7 @@ public final class LivingClients implements AutoCloseable {
     }
 
     /**
-     * Troubles all clients again and again, in turn with each {@link Trouble}.
+     * Repeatedly exposes all clients to each {@link Trouble}.
      *
      * @param session the timeout of their leases
      * @param pause how long clients and leaders stand still; zero for not at all
@@ -213,7 +213,7 @@ public final class LivingClients implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Ends the cluster; its logs stay. */
+    /** Stops the cluster and keeps its logs. */
     @Override
     public void close() {
         threads.shutdownNow();

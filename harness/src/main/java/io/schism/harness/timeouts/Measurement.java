@@ -92,7 +92,7 @@ public record Measurement(
         }
     }
 
-    /** Nothing yet. */
+    /** Returns an empty measurement. */
     static Measurement none(Timeouts timeouts, Optional<String> problem) {
         return new Measurement(timeouts, List.of(), 0, 0, 0, problem, Consistency.NONE);
     }
@@ -119,7 +119,7 @@ public record Measurement(
         return known.isEmpty() ? Optional.empty() : Optional.of(new Spread(known).median());
     }
 
-    /** From the first notice to the first write: what timeouts do not set. */
+    /** Returns the median time from detection to the first write, which timeouts do not control. */
     Optional<Duration> recovery() {
         return median(each -> each.noticed().map(noticed -> each.outage().minus(noticed)));
     }
@@ -127,7 +127,7 @@ public record Measurement(
     /** A fault, with times in nanoseconds since the start of the measurement. */
     record Event(long from, long until, boolean lost, boolean election) {}
 
-    /** This measurement and a later one of the same setting, together. */
+    /** Merges this measurement with a later one of the same setting. */
     Measurement and(Measurement later) {
         List<LostLeader> all = new ArrayList<>(lost);
         all.addAll(later.lost);

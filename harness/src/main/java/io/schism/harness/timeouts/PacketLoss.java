@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 
 /**
  * Real loss on the way between nodes of this machine: nftables drops a share of the packets to and from their peer ports, and TCP has to send them
- * again. The rules belong to a process of their own and go with it, however this program ends. Used by one thread.
+ * again. The rules belong to a process of their own and go with it, however this program ends. Not thread-safe.
  */
 final class PacketLoss implements AutoCloseable {
     private static final Pattern PACKETS = Pattern.compile("counter packets (\\d+)");
@@ -34,7 +34,7 @@ final class PacketLoss implements AutoCloseable {
         this.owner = owner;
     }
 
-    /** Whether this machine lets us; asked once. */
+    /** Returns whether this machine supports packet loss. The result is cached. */
     static boolean possible() {
         return Machine.LETS_US;
     }
@@ -52,7 +52,7 @@ final class PacketLoss implements AutoCloseable {
     }
 
     /**
-     * Begins to drop.
+     * Starts dropping packets.
      *
      * @param share of the packets that vanish in each direction
      * @throws EnvironmentException when nftables is missing or refuses
@@ -99,18 +99,18 @@ final class PacketLoss implements AutoCloseable {
         while (counters().filter(found -> found.size() == rules).isEmpty()) {
             if (!owner.isAlive() || System.nanoTime() > limit) {
                 close();
-                throw new EnvironmentException("nftables does not drop packets for us; be root");
+                throw new EnvironmentException("nftables did not install the packet loss rules; run as root");
             }
             RealCluster.sleep(Duration.ofMillis(20));
         }
     }
 
-    /** How many packets have vanished so far. */
+    /** Returns the number of packets dropped so far. */
     long dropped() {
         return counters().orElse(List.of()).stream().mapToLong(Long::longValue).sum();
     }
 
-    /** One for each rule; empty while there is no table. */
+    /** Returns each rule's packet counter; empty until the table exists. */
     private Optional<List<Long>> counters() {
         try {
             String text = Subprocess.run(Duration.ofSeconds(10), nft, "list", "table", "inet", table)

@@ -198,7 +198,7 @@ final class RealCluster implements AutoCloseable {
         return probes.served() - origin;
     }
 
-    /** Lets the leader stand still for this long. */
+    /** Pauses the leader for the given time. */
     void pause(Node leader, Duration time) {
         long from = System.nanoTime();
         environment.processes().pause(leader);
@@ -272,7 +272,7 @@ final class RealCluster implements AutoCloseable {
                 : Optional.of(session.need(Replica.class).standing());
     }
 
-    /** The leader whom all nodes name in one term. */
+    /** Returns the leader if all nodes agree on it and on the term. */
     private Optional<Leader> agreed(Collection<Standing> answers) {
         List<Standing> leading = answers.stream().filter(Standing::leads).toList();
         if (answers.size() < environment.nodes().size() || leading.size() != 1) {

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What {@link Tuning} found. Immutable.
+ * The result of {@link Tuning}. Immutable.
  *
- * @param conditions what the cluster has to live with
- * @param pause the longest pause of a leader that must cost no election
+ * @param conditions the network and disk conditions
+ * @param pause the longest pause of a leader that must cause no election
  * @param disk the mean write to the disk with which the simulation agrees with the measured recovery
  * @param grid all simulated settings
  * @param chosen the recommended setting as it was simulated; empty when no setting of the grid will do
- * @param measured what real lost leaders have shown, in the order of measuring; the first was used to calibrate
+ * @param measured the measurements in order; the first was used to calibrate
  * @param rules the rules that people quote
  */
 public record Recommendation(

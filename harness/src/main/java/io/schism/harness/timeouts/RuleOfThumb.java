@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * @param outcome what came of it, in a sentence
  */
 public record RuleOfThumb(String rule, String outcome) {
-    /** What costs less than this is no difference. */
+    /** Failover times within this ratio count as equal. */
     private static final double SAME = 1.1;
 
     private static final int ROUND_TRIPS = 10_000;
@@ -100,14 +100,14 @@ public record RuleOfThumb(String rule, String outcome) {
         try {
             found = simulated.apply(tried);
         } catch (IllegalArgumentException refused) {
-            return "Does not go here: " + refused.getMessage() + ".";
+            return "Not applicable: " + refused.getMessage() + ".";
         }
         String outage = tried + " stops writes for " + Timeouts.words(found.median());
         if (!found.works()) {
             return "Not enough: with " + tried + " elections do not end.";
         }
         if (found.riddenOut().compareTo(pause) < 0) {
-            return "Not enough: " + outage + ", but a pause of " + Timeouts.words(pause) + " costs an election.";
+            return "Not enough: " + outage + ", but a pause of " + Timeouts.words(pause) + " causes an election.";
         }
         return found.median().toNanos() <= chosen.median().toNanos() * SAME
                 ? "Holds: " + outage + "."

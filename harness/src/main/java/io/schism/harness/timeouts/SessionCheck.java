@@ -13,7 +13,7 @@ import java.util.Locale;
 /**
  * Judges the timeout of a session: a client that lives must not lose its lease. Only etcd has leases. Immutable.
  *
- * @param conditions what the cluster has to live with
+ * @param conditions the network and disk conditions
  * @param timeouts of the cluster that keeps the session
  * @param session its timeout
  * @param pause the longest pause of the client, or of the leader, that must not end it; zero when nothing is demanded
@@ -48,7 +48,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
             Ended ended = found.ended(trouble);
             if (ended.leases() > 0) {
                 wrong.add(trouble.words(pause) + " ended " + ended.leases() + " of "
-                        + Amounts.count(ended.of(), "lease") + " although the client lived."
+                        + Amounts.count(ended.of(), "lease") + " although the client was alive."
                         + (trouble == Trouble.CLIENT_PAUSES ? " " + mend(seed) : ""));
             }
         }
@@ -56,7 +56,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
         if (simulated > 0 && found.ended(Trouble.CLIENT_PAUSES).leases() == 0) {
             wrong.add(String.format(
                     Locale.ROOT,
-                    "A pause of the client of %s ends %.1f %% of leases (simulated): those whose last keep-alive was long ago. %s",
+                    "A client pause of %s ends %.1f %% of leases (simulated): those whose last keep-alive was long ago. %s",
                     Timeouts.words(pause),
                     100 * simulated,
                     mend(seed)));
@@ -87,7 +87,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
     }
 
     private String mend(long seed) {
-        return "Take at least " + Timeouts.words(wholeSeconds(SessionForecast.least(conditions, pause, seed))) + ".";
+        return "Use at least " + Timeouts.words(wholeSeconds(SessionForecast.least(conditions, pause, seed))) + ".";
     }
 
     private static Duration wholeSeconds(Duration time) {

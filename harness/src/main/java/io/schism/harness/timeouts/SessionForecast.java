@@ -5,23 +5,23 @@ import java.time.Duration;
 import java.util.SplittableRandom;
 
 /**
- * A client that keeps a session (a lease, a lock) alive, simulated: it sends a keep-alive some time after the answer to the last one, and the session
- * ends when the servers have not heard of it for longer than its timeout. Immutable.
+ * Simulates a client that keeps a session, such as a lease, alive. The session expires when the servers receive no
+ * keep-alive for longer than its timeout. Immutable.
  *
- * @param conditions of the network between client and servers
- * @param timeout of the session
- * @param keepAlive time from an answer to the next keep-alive
+ * @param conditions the network between client and servers
+ * @param timeout the session timeout
+ * @param keepAlive the time from a response to the next keep-alive
  */
 public record SessionForecast(Conditions conditions, Duration timeout, Duration keepAlive) {
     private static final int TRIALS = 2_000;
     private static final long STEP = Duration.ofMillis(10).toNanos();
 
-    /** With a keep-alive after each third of the timeout, as the clients of etcd send them. */
+    /** Returns a forecast with a keep-alive every third of the timeout, as etcd's clients send them. */
     static SessionForecast usual(Conditions conditions, Duration timeout) {
         return new SessionForecast(conditions, timeout, timeout.dividedBy(3));
     }
 
-    /** The share of sessions that end although their client lives, when it stands still once for this long. Equal seeds give equal results. */
+    /** Returns the fraction of sessions that expire when the client pauses once. Deterministic for a given seed. */
     public double ended(Duration pause, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Delay oneWay = conditions.oneWay().withLoss(conditions.loss());
@@ -37,7 +37,7 @@ public record SessionForecast(Conditions conditions, Duration timeout, Duration 
         return (double) ended / TRIALS;
     }
 
-    /** The shortest timeout, to 10 ms, that ends no session when its client stands still for this long. */
+    /** Returns the shortest timeout, in steps of 10 ms, at which this client pause expires no session. */
     static Duration least(Conditions conditions, Duration pause, long seed) {
         long low = 0;
         long high =

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Measured times: percentiles, and how sure one can be of them. Immutable; never empty. */
+/** A non-empty sample of durations, with percentiles and confidence intervals. Immutable. */
 public final class Spread {
-    /** What may lie outside of an interval on each side: 2.5 %. */
+    /** The probability outside the confidence interval on each side. */
     private static final double TAIL = 0.025;
 
     private final long[] sorted;
@@ -19,7 +19,7 @@ public final class Spread {
         sorted = times.stream().mapToLong(Duration::toNanos).sorted().toArray();
     }
 
-    /** How many times were measured. */
+    /** Returns the sample size. */
     public int count() {
         return sorted.length;
     }
@@ -28,12 +28,12 @@ public final class Spread {
         return percentile(50);
     }
 
-    /** {@code percent} of the times are at most this long. */
+    /** Returns the nearest-rank percentile. */
     public Duration percentile(int percent) {
         return Duration.ofNanos(sorted[Math.max(0, (int) Math.ceil(sorted.length * percent / 100.0) - 1)]);
     }
 
-    /** The mean, and twice the standard deviation on top of it. */
+    /** Returns the mean plus two standard deviations. */
     Duration meanAndTwoDeviations() {
         double mean = Arrays.stream(sorted).average().orElseThrow();
         double variance = Arrays.stream(sorted)
@@ -48,8 +48,8 @@ public final class Spread {
     }
 
     /**
-     * Where the true percentile lies with 95 % confidence, by order statistics (no assumption on the distribution). An end is missing when so
-     * few times cannot bound it.
+     * Returns the distribution-free 95% confidence interval of a percentile, from order statistics. A bound is empty if
+     * the sample is too small.
      */
     public Interval interval(int percent) {
         double share = percent / 100.0;
@@ -71,7 +71,7 @@ public final class Spread {
                 high < 0 || high >= count ? Optional.empty() : Optional.of(Duration.ofNanos(sorted[high])));
     }
 
-    /** Two ends, each missing when it is not known. */
+    /** A confidence interval; an unknown bound is empty. */
     public record Interval(Optional<Duration> low, Optional<Duration> high) {
         @Override
         public String toString() {

@@ -16,7 +16,7 @@ public record Timeouts(Duration heartbeat, Duration election) {
         return words(heartbeat) + "/" + words(election);
     }
 
-    /** Three digits at most, no zeros after the point: {@code 1.5 s}. */
+    /** Formats a duration with at most three digits and no trailing zeros, such as {@code 1.5 s}. */
     public static String words(Duration time) {
         return time.isZero()
                 ? "0 ms"

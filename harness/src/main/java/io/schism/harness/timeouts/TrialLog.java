@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * {@code trials.jsonl}: what was done to the leaders of one cluster, a line as soon as it is over, so that an interrupted search goes on from there.
+ * {@code trials.jsonl}: one line per completed leader fault, so that an interrupted search can resume.
  *
- * @param begun when the cluster was whole for the first time, in nanoseconds since it was started
- * @param over whether the measurement came to its end; false after an interruption
+ * @param begun when the cluster first became healthy, in nanoseconds since its start
+ * @param over whether the measurement finished; false after an interruption
  * @param problem why it ended early, or empty
  */
 record TrialLog(long begun, List<Event> events, boolean over, Optional<String> problem) {
     private static final String NAME = "trials.jsonl";
 
-    /** A line; only the members of one of its kinds are there. */
+    /** A start, event or end line. Each kind sets only its own fields. */
     private record Line(
             long begun, long from, long until, boolean lost, boolean election, boolean over, String problem) {}
 
@@ -33,7 +33,7 @@ record TrialLog(long begun, List<Event> events, boolean over, Optional<String> p
         JsonLines.add(directory.resolve(NAME), Map.of("over", true, "problem", problem.orElse("")));
     }
 
-    /** Reads it. A line that a crash has torn is left out; no file is an empty log. */
+    /** Reads the log, skipping a torn line. A missing file is an empty log. */
     static TrialLog read(Path directory) {
         List<Line> lines = JsonLines.read(directory.resolve(NAME), Line.class);
         return new TrialLog(

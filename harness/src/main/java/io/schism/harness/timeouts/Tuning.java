@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Finds the setting with the shortest outage that rides out a pause: measures a little, simulates all settings, and lets real lost leaders confirm
- * the best. Used by one thread; interrupting it ends the cluster, and the next search in the same folder goes on from there.
+ * Finds the setting with the lowest failover time that tolerates a pause: calibrates the simulator, simulates all
+ * candidates, and confirms the best on a real cluster. Not thread-safe. An interrupt stops the cluster, and the next
+ * search in the same directory resumes.
  */
 public final class Tuning {
     private static final int MOST = 40;
@@ -33,11 +34,11 @@ public final class Tuning {
     private final List<Measurement> measured = new ArrayList<>();
 
     /**
-     * Prepares it; the budget begins to run.
+     * Creates a search and starts its time budget.
      *
-     * @param pause the longest pause of a leader that must cost no election
-     * @param folder keeps the nodes' logs; what an interrupted search with the same parameters has left there counts
-     * @param narrator told in a line what goes on, with the time left
+     * @param pause the longest leader pause that must not cause an election
+     * @param folder the directory for node logs; results of an interrupted search in it are reused
+     * @param narrator receives progress messages
      */
     public Tuning(
             Conditions conditions,
@@ -58,7 +59,7 @@ public final class Tuning {
     }
 
     /**
-     * Does it all.
+     * Runs the search.
      *
      * @throws EnvironmentException when no cluster comes up
      */
@@ -66,19 +67,19 @@ public final class Tuning {
         Timeouts first = first();
         Measurement calibration = measure("calibrating with", first, pause, 0.3);
         if (calibration.isEmpty()) {
-            throw new EnvironmentException("no lost leader could be measured at " + first + ": "
+            throw new EnvironmentException("no failover could be measured at " + first + ": "
                     + calibration.problem().orElse("the time was too short; give a longer --budget"));
         }
         if (calibration.lost().size() < Check.FEWEST) {
-            narrator.accept("only " + calibration.lost().size()
-                    + " leaders were lost in time, so the simulation is hardly calibrated; give a longer --budget");
+            narrator.accept("only " + calibration.lost().size() + " of " + Check.FEWEST
+                    + " failovers were measured, so the simulation is poorly calibrated; give a longer --budget");
         }
         Duration disk =
                 calibration.recovery().map(recovery -> disk(first, recovery)).orElse(conditions.sync());
         List<Timeouts> candidates = Grid.candidates(conditions, pause);
         narrator.accept("simulating " + candidates.size() + " settings" + left());
         Grid grid = new Grid(candidates.parallelStream()
-                .filter(each -> !(calibration.broke() && each.equals(first))) // it broke a promise
+                .filter(each -> !(calibration.broke() && each.equals(first))) // it violated linearizability
                 .flatMap(each -> taken(each, disk).stream())
                 .toList());
         Optional<Forecast> chosen = grid.recommended(pause).map(best -> confirmed(best, grid));
@@ -88,7 +89,7 @@ public final class Tuning {
         return new Recommendation(conditions, pause, disk, grid, chosen, measured, rules);
     }
 
-    /** The best setting that real pauses and lost leaders confirm. The simulation knows nothing of pauses that this machine adds. */
+    /** Confirms a setting on a real cluster, falling back to safer ones if this machine adds pauses of its own. */
     private Forecast confirmed(Forecast best, Grid grid) {
         Forecast chosen = best;
         Measurement found = measure("confirming", chosen.timeouts(), pause, 0.55);
@@ -102,7 +103,7 @@ public final class Tuning {
             narrator.accept((found.broke()
                             ? "the cluster violated linearizability"
                             : "a pause of " + Timeouts.words(pause) + " cost an election")
-                    + "; going on with " + chosen.timeouts());
+                    + "; continuing with " + chosen.timeouts());
             found = measure("confirming", chosen.timeouts(), pause, 0.6);
             good = good(found);
         }
@@ -121,7 +122,7 @@ public final class Tuning {
         return found.pausesWithElection() == 0 && !found.broke();
     }
 
-    /** The default, so that everybody sees what is gained; on a slow network a setting that suits it. */
+    /** Returns the calibration setting: the default, or a longer timeout on a slow network. */
     private Timeouts first() {
         Duration election = conditions.roundTrip().plus(conditions.jitter()).multipliedBy(10);
         if (election.compareTo(conditions.usual().election()) <= 0) {
@@ -131,8 +132,8 @@ public final class Tuning {
     }
 
     /**
-     * Loses leaders for this share of the time that is left, or goes on with what an interrupted search has measured. With hardly any time left,
-     * nothing is measured.
+     * Measures failovers for this fraction of the remaining budget, resuming an interrupted measurement. Measures
+     * nothing if the budget is almost spent.
      */
     private Measurement measure(String what, Timeouts timeouts, Duration pauses, double share) {
         Duration time = Duration.ofNanos((long) (remaining().toNanos() * share));
@@ -153,7 +154,7 @@ public final class Tuning {
         }
         if (!found.isEmpty()) {
             narrator.accept(what + " " + timeouts + ": "
-                    + Amounts.count(found.lost().size(), "leader") + " lost before" + left());
+                    + Amounts.count(found.lost().size(), "failover") + " already measured" + left());
         }
         if (over || (!found.isEmpty() && time.compareTo(budget.dividedBy(20)) < 0)) {
             measured.add(found);
@@ -168,7 +169,7 @@ public final class Tuning {
         try (LostLeaders cluster = new LostLeaders(conditions, timeouts, directory, seed + measured.size())) {
             found = found.and(cluster.measure(way, pauses, MOST - before, time, lost -> {
                 if ((before + lost) % 10 == 0) {
-                    narrator.accept("  " + (before + lost) + " leaders lost" + left());
+                    narrator.accept("  " + (before + lost) + " failovers measured" + left());
                 }
             }));
         } catch (RuntimeException e) {
@@ -177,25 +178,25 @@ public final class Tuning {
             }
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw new EnvironmentException("stopped; the same command goes on from here (" + folder + ")");
+            throw new EnvironmentException("stopped; run the same command to resume (" + folder + ")");
         }
         measured.add(found);
         return found;
     }
 
-    /** Of one cluster; a search that was interrupted has several for one measurement. */
+    /** Returns the directory of one cluster. A resumed measurement has several parts. */
     private Path directory(Timeouts timeouts, int part) {
         return folder.resolve((measured.size() + 1) + "-" + timeouts.heartbeat().toMillis() + "-"
                 + timeouts.election().toMillis() + (part == 1 ? "" : "-" + part));
     }
 
-    /** With the disk that was fitted; a delay that the real cluster had is in it already. */
+    /** Simulates with the fitted disk latency, which already includes any delay imposed on the real cluster. */
     private Forecast simulate(Timeouts timeouts, Duration disk) {
         Conditions rest = conditions.diskIsSimulated() ? conditions : conditions.withDiskDelay(Duration.ZERO);
         return Forecast.of(rest, timeouts, way, disk, seed);
     }
 
-    /** The same; empty when the system does not take the setting, so that nobody can choose it. */
+    /** Simulates a setting; empty if the system rejects it. */
     private Optional<Forecast> taken(Timeouts timeouts, Duration disk) {
         try {
             return Optional.of(simulate(timeouts, disk));
@@ -204,7 +205,7 @@ public final class Tuning {
         }
     }
 
-    /** The mean write to the disk at which simulated clusters recover as fast as the measured one did; by bisection. */
+    /** Finds by bisection the mean disk latency at which the simulated recovery time matches the measured one. */
     private Duration disk(Timeouts timeouts, Duration recovery) {
         Conditions here = conditions.here().withDiskDelay(Duration.ZERO);
         long low = 0;

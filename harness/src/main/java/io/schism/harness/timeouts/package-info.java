@@ -1,6 +1,7 @@
 /**
- * Which heartbeat and election timeout? {@link io.schism.harness.timeouts.LostLeaders} takes a real cluster's leader away again and again and measures
- * how long nobody can write. {@link io.schism.harness.timeouts.Check} judges one setting by that, {@link io.schism.harness.timeouts.Tuning} finds the best.
+ * Tunes heartbeat intervals and election timeouts. {@link io.schism.harness.timeouts.LostLeaders} measures failover
+ * times on a real cluster, {@link io.schism.harness.timeouts.Check} checks one setting, and
+ * {@link io.schism.harness.timeouts.Tuning} searches for the best.
  */
 @NullMarked
 package io.schism.harness.timeouts;

@@ -68,7 +68,7 @@ class SimulateCommandTest {
                         .split(" "));
 
         assertThat(run.exit()).isZero();
-        assertThat(run.out()).contains("round trip 1.50 ms", "A pause of 2.50 s costs an election in ");
+        assertThat(run.out()).contains("round trip 1.50 ms", "A pause of 2.50 s causes an election in ");
     }
 
     @ParameterizedTest

@@ -22,7 +22,7 @@ class CheckTest {
                 .singleElement()
                 .asString()
                 .contains("is not above the round trip (120 ms)")
-                .contains("Take at least 480 ms");
+                .contains("Use at least 480 ms");
     }
 
     @Test
@@ -65,7 +65,7 @@ class CheckTest {
         assertThat(judgement.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(judgement.findings())
                 .containsExactly(
-                        "A pause of the leader of 2 s costs an election: it did in 5 of 5 cases. Pauses up to 900 ms cost none (simulated).");
+                        "A leader pause of 2 s causes an election: it did in 5 of 5 cases. Pauses up to 900 ms cause none (simulated).");
     }
 
     @Test
@@ -80,7 +80,7 @@ class CheckTest {
         Judgement judgement = check(USUAL, 40, 0).judge(measured(20, 6000, 0, 0), simulated(900));
 
         assertThat(judgement.verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(judgement.findings()).singleElement().asString().contains("6 s or more, and 5 s are allowed");
+        assertThat(judgement.findings()).singleElement().asString().contains("6 s; the limit is 5 s.");
     }
 
     @Test

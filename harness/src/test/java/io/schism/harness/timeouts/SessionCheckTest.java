@@ -27,7 +27,7 @@ class SessionCheckTest {
         assertThat(check(2, 3).wrongByItself())
                 .singleElement()
                 .asString()
-                .contains("The session timeout (2 s) is not above the pause (3 s)", "Take at least 5 s.");
+                .contains("The session timeout (2 s) is not above the pause (3 s)", "Use at least 5 s.");
         assertThat(check(5, 3).wrongByItself()).isEmpty();
     }
 
@@ -62,7 +62,7 @@ class SessionCheckTest {
         assertThat(check(4, 3).judge(found(0, 40), 1).findings())
                 .singleElement()
                 .asString()
-                .contains("(simulated)", "Take at least 5 s.");
+                .contains("(simulated)", "Use at least 5 s.");
     }
 
     @Test

@@ -59,7 +59,7 @@ class TrialLogTest {
             assertThat(first.timeouts()).isEqualTo(FIRST);
             assertThat(first.lost()).hasSize(6);
         });
-        assertThat(told).first().asString().contains("6 leaders lost before");
+        assertThat(told).first().asString().contains("6 failovers already measured");
         assertThat(found.verdict()).isEqualTo(Verdict.UNKNOWN);
     }
 

@@ -63,11 +63,11 @@ record ElectionForecast(
         text.append(
                 riddenOut.isZero()
                         ? "Even short pauses of the leader cost an election.\n"
-                        : "Pauses of the leader up to " + SimulateCommand.time(riddenOut) + " cost no election.\n");
+                        : "Pauses of the leader up to " + SimulateCommand.time(riddenOut) + " cause no election.\n");
         if (pause != null) {
             text.append("A pause of ")
                     .append(SimulateCommand.time(pause))
-                    .append(" costs an election in ")
+                    .append(" causes an election in ")
                     .append(percent(elections))
                     .append(" of cases.\n");
         }

@@ -178,7 +178,7 @@ record ScriptedFault(
         }
     }
 
-    /** What is done to a link. */
+    /** An action on a directed link. */
     @FunctionalInterface
     private interface LinkChange {
         void accept(int from, int to);

@@ -125,11 +125,12 @@ public final class SimulateCommand extends Subcommand {
         boolean watched = steps || !faults.isEmpty() || page != null;
         if (watched && pause != null) {
             throw new UsageException(
-                    "--pause does not go with --steps, --fault and --page; write --fault '2s pause leader for "
+                    "--pause cannot be used with --steps, --fault and --page; write --fault '2s pause leader for "
                             + pause.toMillis() + "ms'");
         }
         if (!watched && timeLimit != null) {
-            throw new UsageException("--time-limit needs --steps or --fault; --trials says how many leaders are lost");
+            throw new UsageException(
+                    "--time-limit needs --steps or --fault; use --trials to set the number of failovers");
         }
         if (watched) {
             ElectionSteps shown = ElectionSteps.of(model, seed, ScriptedFault.parse(faults, nodes), timeLimit);
@@ -151,7 +152,7 @@ public final class SimulateCommand extends Subcommand {
     private ClusterModel model() {
         if (system == Elections.PAPER && heartbeat != null) {
             throw new UsageException(
-                    "--heartbeat does not go with --system paper: it is half of the --election-timeout");
+                    "--heartbeat cannot be used with --system paper: it is half of the --election-timeout");
         }
         double mostlyMore = jitter.toNanos() / 2.0;
         Delay oneWay = Delay.atLeast(roundTrip.dividedBy(2), Duration.ofNanos((long) mostlyMore));

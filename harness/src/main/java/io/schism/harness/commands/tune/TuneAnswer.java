@@ -66,8 +66,8 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 + Timeouts.words(outages.median())
                 + (lost < TEN
                         ? " (" + Timeouts.words(outages.longest()) + " at most)"
-                        : " (one time in ten, " + Timeouts.words(outages.percentile(90)) + " or more)")
-                + ". Measured on " + (lost < TEN ? "only " : "") + Amounts.count(lost, "lost leader") + " of "
+                        : " (p90 " + Timeouts.words(outages.percentile(90)) + ")")
+                + ". Measured on " + (lost < TEN ? "only " : "") + Amounts.count(lost, "failover") + " of "
                 + software + ".";
         if (measured.needless() > 0) {
             text += " " + Amounts.count(measured.needless(), "more election")
@@ -85,7 +85,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         if (measured.pauses() == 0) {
             return Optional.empty();
         }
-        String tried = "A pause of the leader of " + Timeouts.words(pause) + " caused ";
+        String tried = "A leader pause of " + Timeouts.words(pause) + " caused ";
         return Optional.of(
                 measured.pausesWithElection() > 0
                         ? tried + "an election in " + measured.pausesWithElection() + " of " + measured.pauses()
@@ -99,7 +99,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     static String judged(List<Measurement> all) {
         List<String> out = all.stream()
                 .filter(Measurement::broke)
-                .map(each -> each.timeouts() + " is out: the cluster violated linearizability: "
+                .map(each -> each.timeouts() + " is rejected: the cluster violated linearizability: "
                         + each.consistency().reason() + ".")
                 .toList();
         if (!out.isEmpty()) {
@@ -107,7 +107,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         }
         int operations =
                 all.stream().mapToInt(each -> each.consistency().operations()).sum();
-        String text = Amounts.count(operations) + " writes and reads of clients were judged: ";
+        String text = Amounts.count(operations) + " writes and reads of clients were checked: ";
         return all.stream()
                 .filter(each -> each.consistency().verdict() != Verdict.VALID)
                 .findFirst()
@@ -118,8 +118,8 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     /** The answer in a few sentences. */
     String answer() {
         if (found.chosen().isEmpty()) {
-            return "No setting up to the longest that was simulated rides out pauses of "
-                    + Timeouts.words(found.pause()) + " and a tenth more under these conditions.";
+            return "No setting up to the longest that was simulated tolerates pauses of "
+                    + Timeouts.words(found.pause()) + " plus a 10% margin under these conditions.";
         }
         Forecast chosen = found.chosen().get();
         Optional<Measurement> confirmation = found.confirmation();
@@ -204,7 +204,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 .append("\n  ")
                 .append(each.text().replace("\n", "\n  "))
                 .append("\n"));
-        text.append("\n").append(conditions()).append("\n\nmeasured (median and one in ten, with 95 % intervals)\n");
+        text.append("\n").append(conditions()).append("\n\nmeasured (p50 and p90, with 95% confidence intervals)\n");
         for (Row row : rows()) {
             text.append(String.format(
                     Locale.ROOT,
@@ -214,14 +214,14 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                     row.medianInterval(),
                     row.ninetieth(),
                     row.ninetiethInterval(),
-                    Amounts.count(row.lost(), "lost leader"),
+                    Amounts.count(row.lost(), "failover"),
                     row.pauses(),
                     row.simulated(),
                     row.usual() ? "  <- the default" : "",
                     row.broke() ? "  <- OUT" : row.chosen() ? "  <- chosen" : ""));
         }
         if (!found.rules().isEmpty()) {
-            text.append("\nrules that people quote, under these conditions (simulated)\n");
+            text.append("\nrules of thumb under these conditions (simulated)\n");
             found.rules()
                     .forEach(rule -> text.append("  ")
                             .append(rule.rule())
@@ -247,7 +247,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                         : ", a disk slower by " + Timeouts.words(given.diskDelay())
                                 + (given.diskIsSimulated() ? " (only simulated)" : ""))
                 + ". " + Amounts.count(found.grid().settings().size(), "setting") + " simulated, calibrated with "
-                + Amounts.count(found.measured().get(0).lost().size(), "lost leader") + ". "
+                + Amounts.count(found.measured().get(0).lost().size(), "failover") + ". "
                 + judged(found.measured().stream()
                         // The answer tells of the setting that was to be confirmed.
                         .filter(each -> !each.isEmpty()
@@ -347,7 +347,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         String how =
                 switch (way) {
                     case KILL -> "The leader was killed.";
-                    case PARTITION -> "The leader was cut off from everybody.";
+                    case PARTITION -> "The leader was isolated from all nodes and clients.";
                     case PAUSE -> "The leader's process was stopped.";
                 };
         Model model = new Model(

@@ -41,7 +41,7 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, 
             return tell(new Judgement(Verdict.INVALID, wrong), null, out, json);
         }
         String software = software(check.conditions(), check.timeouts());
-        progress.println("losing leaders of " + software + " on "
+        progress.println("measuring failovers of " + software + " on "
                 + check.conditions().place() + " for up to " + Timeouts.words(budget) + "; " + folder);
         progress.flush();
         Forecast forecast = Forecast.of(

@@ -188,7 +188,7 @@ public final class TuneCommand extends Subcommand {
         PrintWriter err = err();
 
         if (budget.isZero()) {
-            throw new UsageException("--budget (0s) must be longer than nothing, such as 4m");
+            throw new UsageException("--budget (0s) must be longer than zero, such as 4m");
         }
         if (logs != null && pause != null) {
             throw new UsageException("--pause and --from-logs are mutually exclusive; leave one out");

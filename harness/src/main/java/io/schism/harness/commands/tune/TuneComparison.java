@@ -63,7 +63,8 @@ record TuneComparison(
         try (Interrupts interrupts = Interrupts.handledBy(Thread.currentThread()::interrupt)) {
             for (Map.Entry<String, Conditions> setting : settings.entrySet()) {
                 Path directory = folder.resolve("setting-" + (rows.size() + 1));
-                progress.println(setting.getKey() + ": losing leaders for " + Timeouts.words(each) + "; " + directory);
+                progress.println(
+                        setting.getKey() + ": measuring failovers for " + Timeouts.words(each) + "; " + directory);
                 progress.flush();
                 rows.add(comparison.measure(setting.getKey(), setting.getValue(), each, directory));
                 if (Thread.currentThread().isInterrupted()) {
@@ -85,7 +86,7 @@ record TuneComparison(
                         .orElse("No setting can be recommended.")
                 + "\n");
         lines.add(Columns.aligned(
-                List.of("setting", "verdict", "lost leaders", "median outage", "longest", "pauses with election"),
+                List.of("setting", "verdict", "failovers", "median outage", "longest", "pauses with election"),
                 rows,
                 List.of(
                         Row::setting,

@@ -31,8 +31,7 @@ class TuneAnswerTest {
 
         assertThat(text)
                 .startsWith(
-                        "With 50 ms/500 ms and pre-vote, losing the leader stops writes for about 700 ms (one time in ten, 700 ms or"
-                                + " more). Measured on 40 lost leaders of the system 1.2.3. A pause of the leader of 400 ms caused no"
+                        "With 50 ms/500 ms and pre-vote, losing the leader stops writes for about 700 ms (p90 700 ms). Measured on 40 failovers of the system 1.2.3. A leader pause of 400 ms caused no"
                                 + " election in 40 cases; in the simulation, pauses up to 450 ms cause none. The default, 100 ms/1 s, stops"
                                 + " writes for 1.3 s. 20 ms/200 ms stops writes for 300 ms, but the cluster violated linearizability.");
     }
@@ -64,20 +63,20 @@ class TuneAnswerTest {
         assertThat(TuneAnswer.sentence(measured(CHOSEN, 3, 700, 0, 0), "etcd 3.5.16"))
                 .isEqualTo(
                         "With 50 ms/500 ms and pre-vote, losing the leader stops writes for about 700 ms (700 ms at most)."
-                                + " Measured on only 3 lost leaders of etcd 3.5.16.");
+                                + " Measured on only 3 failovers of etcd 3.5.16.");
     }
 
     @Test
     void drawsAPageThatNeedsNothingElse() {
         assertThat(answer("etcd").page())
-                .contains("50 ms/500 ms", "data-tune=\"front\"", "40 lost leaders")
+                .contains("50 ms/500 ms", "data-tune=\"front\"", "40 failovers")
                 .doesNotContain("src=\"http");
     }
 
     @Test
     void saysWhichSettingIsOutBecauseTheClusterBrokeItsPromise() {
         String broken =
-                "20 ms/200 ms is out: the cluster violated linearizability: read 3 on key 1 cannot be explained.";
+                "20 ms/200 ms is rejected: the cluster violated linearizability: read 3 on key 1 cannot be explained.";
 
         assertThat(answer("etcd").text()).contains(broken, "<- OUT");
         assertThat(answer("etcd").page()).contains(broken, ">rejected</strong>");
@@ -113,7 +112,7 @@ class TuneAnswerTest {
                 List.of());
 
         assertThat(new TuneAnswer(out, Way.KILL, "the system 1.2.3", "").text())
-                .startsWith("20 ms/200 ms is out")
+                .startsWith("20 ms/200 ms is rejected")
                 .doesNotContain("--heartbeat-interval");
     }
 
@@ -129,9 +128,8 @@ class TuneAnswerTest {
         assertThat(new TuneCheck(check, Way.KILL, Duration.ofMinutes(1), 1, Path.of("runs"), "")
                         .text(check.judge(seen.measured(), seen.simulated()), seen))
                 .startsWith("VALID  50 ms/500 ms meets the requirements.")
-                .contains(
-                        "A pause of the leader of 400 ms caused no election in 20 cases; in the simulation, pauses up to"
-                                + " 450 ms cause none.");
+                .contains("A leader pause of 400 ms caused no election in 20 cases; in the simulation, pauses up to"
+                        + " 450 ms cause none.");
     }
 
     private static TuneAnswer answer(String system) {
