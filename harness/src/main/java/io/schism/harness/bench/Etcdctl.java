@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * etcd's own measurement: {@code etcdctl check perf} puts values of 1,024 bytes under keys of 256 bytes for a minute, from 50 to 1,000
- * clients, and prints the throughput. etcd's {@code benchmark} program measures more, but Debian has no package of it.
+ * Runs {@code etcdctl check perf}, which puts 1,024-byte values under 256-byte keys for a minute from 50 to 1,000
+ * clients. etcd's {@code benchmark} tool measures more, but Debian does not package it.
  */
 public final class Etcdctl {
     private static final Pattern THROUGHPUT = Pattern.compile("Throughput (?:is|too low:) (\\d+) writes/s");
@@ -22,7 +22,7 @@ public final class Etcdctl {
 
     private Etcdctl() {}
 
-    /** How many clients {@code --load} starts. */
+    /** Returns the number of clients that {@code --load} starts. */
     public static int clients(String load) {
         return switch (load) {
             case "s" -> 50;
@@ -36,7 +36,7 @@ public final class Etcdctl {
      * Measures for a minute.
      *
      * @param load {@code s}, {@code m}, {@code l} or {@code xl}
-     * @param output file for what it prints
+     * @param output the file for etcdctl's output
      * @return puts per second; empty when etcdctl is missing or printed something else
      */
     public static OptionalLong putsPerSecond(List<InetSocketAddress> nodes, String load, Path output)

@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The throughput of one driver relative to another: the median ratio of neighbouring slices, with a 95 % confidence interval. The bounds are
- * order statistics, so they assume only that the ratios are independent, not how they are distributed (H. A. David, H. N. Nagaraja, Order
+ * The throughput of one driver relative to another: the median ratio of adjacent slices, with a 95% confidence
+ * interval. The bounds are order statistics and assume only independent ratios (H. A. David, H. N. Nagaraja, Order
  * Statistics, 3rd edition, section 7.1).
  *
- * @param lower lower bound of the median
- * @param median median ratio
- * @param upper upper bound of the median
+ * @param lower the lower bound of the median
+ * @param median the median ratio
+ * @param upper the upper bound of the median
  */
 public record RelativeSpeed(double lower, double median, double upper) {
     /** Half the width of a 95 % interval of a normal distribution, in standard deviations. */
@@ -22,9 +22,8 @@ public record RelativeSpeed(double lower, double median, double upper) {
                 .sorted()
                 .toArray();
         int last = ratios.length - 1;
-        // The number of ratios below the true median is binomial, approximated here by the normal distribution. With
-        // few
-        // ratios the bounds are the smallest and the largest.
+        // The number of ratios below the true median is binomial; this uses the normal approximation. For small samples
+        // the bounds are the minimum and maximum.
         int outside = (int) Math.max(0, Math.floor(ratios.length / 2.0 - NORMAL * Math.sqrt(ratios.length) / 2));
         return new RelativeSpeed(ratios[outside], ratios[ratios.length / 2], ratios[last - outside]);
     }

@@ -18,9 +18,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Loads a cluster on this machine with the register workload, as fast as possible, in three ways: by the harness, by a bare loop through the
- * same proxies, and by a bare loop that bypasses the proxies between clients and nodes. The three take turns in short slices, so that other
- * load on the machine hits all of them. Links between nodes always go through the proxies. Not thread-safe.
+ * Runs the register workload unthrottled on a local cluster with three drivers: the harness, a bare loop through the
+ * proxies, and a bare loop that bypasses the client proxies. The drivers alternate in short slices, so that background
+ * load affects them equally. Peer links are always proxied. Not thread-safe.
  */
 public final class SystemBenchmark implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -64,7 +64,7 @@ public final class SystemBenchmark implements AutoCloseable {
      * Measures with this number of processes.
      *
      * @param slices how many slices each driver gets
-     * @param slice how long one is
+     * @param slice the duration of a slice
      * @param warmUp how long each driver warms up, including the time to connect
      */
     public Row measure(int processes, int slices, Duration slice, Duration warmUp) throws IOException {
@@ -84,7 +84,7 @@ public final class SystemBenchmark implements AutoCloseable {
             drivers.forEach(driver -> driver.slice(warmUp, new Tally()));
             List<Tally> tallies = List.of(new Tally(), new Tally(), new Tally());
             for (int round = 0; round < slices; round++) {
-                // Rotate who is first, so that no driver always finds the store in the same state.
+                // Rotate the order, so that no driver always finds the store in the same state.
                 for (int turn = 0; turn < drivers.size(); turn++) {
                     int driver = (round + turn) % drivers.size();
                     drivers.get(driver).slice(slice, tallies.get(driver));
@@ -123,7 +123,7 @@ public final class SystemBenchmark implements AutoCloseable {
                         register.open(stores, process % options.nodes()), process, options));
     }
 
-    /** The most nodes for which the processes can be divided evenly among keys. */
+    /** Returns the largest node count for which the processes divide evenly among keys. */
     static int nodesFor(int processes, int most) {
         int nodes = most;
         while (processes > 2 * nodes && processes % (2 * nodes) != 0) {
@@ -171,12 +171,12 @@ public final class SystemBenchmark implements AutoCloseable {
     /**
      * The metrics of one driver.
      *
-     * @param operations calls that were answered
+     * @param operations completed calls
      * @param errors calls that ended with an error of the store
-     * @param perSecond answered calls per second
+     * @param perSecond completed calls per second
      * @param p50Micros median latency, in microseconds
      * @param p99Micros 99th percentile of the latency, in microseconds
-     * @param processorMicros CPU time of this JVM per answered call, in microseconds: driver and proxies, not the nodes
+     * @param processorMicros CPU time of this JVM per completed call, in microseconds: driver and proxies, not the nodes
      */
     public record Sample(
             long operations,

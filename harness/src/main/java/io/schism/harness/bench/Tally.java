@@ -19,7 +19,7 @@ final class Tally {
     private long sliceBegan;
     private long processorBegan;
 
-    /** A slice begins. */
+    /** Starts a slice. */
     void begin() {
         answered.reset();
         processorBegan = processorTime();
@@ -37,19 +37,19 @@ final class Tally {
         errors.increment();
     }
 
-    /** The slice is over; its calls may still be counted until {@link #end}. */
+    /** Stops the slice's timer. Calls may still be counted until {@link #end}. */
     void stop() {
         took = System.nanoTime() - sliceBegan;
         processorNanos += processorTime() - processorBegan;
         nanos += took;
     }
 
-    /** All calls of the slice are counted. */
+    /** Records the slice's throughput once all its calls are counted. */
     void end() {
         throughputs.add(answered.sum() * 1e9 / took);
     }
 
-    /** Answered calls per second, one entry for each slice. */
+    /** Returns the completed calls per second of each slice. */
     List<Double> throughputs() {
         return List.copyOf(throughputs);
     }

@@ -30,14 +30,14 @@ import java.util.TreeMap;
  * The system under test and its network and disk conditions.
  *
  * @param system {@code etcd}, {@code ratis}, or one of the user's own
- * @param nodes how many nodes
- * @param roundTrip between two nodes
- * @param jitter how much longer a round trip takes on average
+ * @param nodes the cluster size
+ * @param roundTrip the round-trip time between nodes
+ * @param jitter the mean additional round-trip time
  * @param loss share of packets lost between two nodes
- * @param diskDelay how much longer a write takes until it is on the disk
+ * @param diskDelay the additional fsync latency
  * @param settings more settings of the system, as {@code --set} takes them
  * @param program the etcd to measure, as {@code --binary} takes it; empty for the one on the PATH
- * @param machines where the nodes run, if not on this machine; round trip and jitter are measured then, and nothing is imposed
+ * @param machines the remote hosts, if any; latency is then measured instead of imposed
  */
 public record Conditions(
         String system,
@@ -51,10 +51,10 @@ public record Conditions(
         Optional<Machines> machines) {
 
     /**
-     * The user's own machines.
+     * Remote hosts that are reached over SSH.
      *
      * @param hosts as the user's {@code ssh} knows them
-     * @param sync how long the slowest disk takes to sync a small write
+     * @param sync the fsync latency of the slowest disk
      */
     public record Machines(List<String> hosts, Duration sync) {
         public Machines {
@@ -62,7 +62,7 @@ public record Conditions(
         }
     }
 
-    /** The way through the proxies of a local cluster. */
+    /** The one-way latency of a local cluster's proxies. */
     private static final Duration LOOPBACK = Duration.ofNanos(150_000);
 
     public Conditions {
@@ -87,7 +87,7 @@ public record Conditions(
         }
     }
 
-    /** With the system's default settings. */
+    /** Creates conditions with the system's default settings. */
     public Conditions(String system, int nodes, Duration roundTrip, Duration jitter, double loss, Duration diskDelay) {
         this(system, nodes, roundTrip, jitter, loss, diskDelay, Map.of(), Optional.empty(), Optional.empty());
     }
@@ -132,12 +132,12 @@ public record Conditions(
         return new Conditions(system, nodes, roundTrip, jitter, loss, diskDelay, more, program, machines);
     }
 
-    /** Where the nodes run: {@code this machine}, or {@code a, b, c}. */
+    /** Describes where the nodes run: {@code this machine}, or {@code a, b, c}. */
     public String place() {
         return machines.map(own -> String.join(", ", own.hosts)).orElse("this machine");
     }
 
-    /** The time of a sync that simulations take before they are calibrated. */
+    /** Returns the fsync latency that simulations assume before calibration. */
     public Duration sync() {
         return machines.map(Machines::sync).orElse(Duration.ofMillis(2));
     }
@@ -149,7 +149,7 @@ public record Conditions(
                 : List.of(system, place(), settings, program).toString();
     }
 
-    /** The default timeouts of the system. In Apache Ratis a leader is silent for half of the shortest wait, which is 150 ms. */
+    /** Returns the default timeouts. Ratis sends a heartbeat every half of its minimum timeout of 150 ms. */
     public Timeouts usual() {
         return system.equals("etcd")
                 ? new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1))
@@ -168,7 +168,7 @@ public record Conditions(
     }
 
     /**
-     * The system with these settings and those that were asked for, which win.
+     * Creates the system with these settings. The user's settings take precedence.
      *
      * @throws IllegalArgumentException when it refuses one, in one line
      */
@@ -177,8 +177,7 @@ public record Conditions(
         if (system.equals("ratis")) {
             // Linearizable reads of Ratis 3.3.0 can be old whatever the timeouts are, and would be held against them.
             all.put("read", "logged");
-            // Lost leaders come back and step down. By default they are then barred for ten seconds, and cannot follow
-            // the next one.
+            // By default, a leader that steps down cannot run for ten seconds, so it could not succeed the next one.
             all.put("step-down-wait", timeouts.getOrDefault("election-timeout", "0s"));
         }
         all.putAll(settings);

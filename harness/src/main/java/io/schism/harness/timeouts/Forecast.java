@@ -22,7 +22,7 @@ public record Forecast(Timeouts timeouts, Duration median, Duration ninetieth, D
     /**
      * Simulates one setting. Equal seeds give equal results.
      *
-     * @param way how its leaders are lost
+     * @param way the leader fault
      * @param disk how long a write to the disk takes on average
      * @throws IllegalArgumentException when the system refuses these timeouts, in one line
      */

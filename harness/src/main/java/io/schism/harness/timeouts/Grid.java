@@ -13,7 +13,7 @@ public record Grid(List<Forecast> settings) {
     private static final Duration LONGEST = Duration.ofSeconds(50);
     private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(5);
 
-    /** Settings whose outages differ by less count as equal. */
+    /** Failover times within this ratio count as equal. */
     private static final double EQUAL = 1.05;
 
     public Grid {
@@ -27,7 +27,7 @@ public record Grid(List<Forecast> settings) {
     static List<Timeouts> candidates(Conditions conditions, Duration pause) {
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
         boolean ratis = conditions.system().equals("ratis");
-        // In Ratis a follower waits at least two heartbeats, so long heartbeats are what rides out a pause.
+        // A Ratis follower waits at least two heartbeat intervals, so tolerating a pause needs a long interval.
         Duration patient = pause.multipliedBy(ratis ? 4 : 3);
         Duration most = max(Duration.ofMillis(600), max(roundTrip.multipliedBy(10), patient));
         int[] percents = ratis ? new int[] {10, 20, 30, 40} : new int[] {5, 10, 20};
@@ -91,7 +91,7 @@ public record Grid(List<Forecast> settings) {
         return best(pause.multipliedBy(11).dividedBy(10));
     }
 
-    /** A setting as it was simulated; empty when it was not. */
+    /** Returns the forecast for a setting; empty if it was not simulated. */
     public Optional<Forecast> at(Timeouts timeouts) {
         return settings.stream()
                 .filter(each -> each.timeouts().equals(timeouts))

@@ -42,7 +42,7 @@ public final class LivingClients implements AutoCloseable {
             this.name = name;
         }
 
-        /** In words, with how long it lasts. */
+        /** Describes the disruption, including the length of a pause. */
         public String words(Duration pause) {
             return this == LEADER_LOST ? name : name + " of " + Timeouts.words(pause);
         }
@@ -63,7 +63,7 @@ public final class LivingClients implements AutoCloseable {
     /**
      * The lease expirations per disruption. Immutable.
      *
-     * @param granted the time that the leases were really given
+     * @param granted the TTL that the server granted
      * @param problem why it ended early, or empty
      */
     public record Found(Duration granted, Map<Trouble, Ended> all, Optional<String> problem) {
@@ -81,13 +81,13 @@ public final class LivingClients implements AutoCloseable {
     private final ExecutorService threads = Executors.newFixedThreadPool(CLIENTS, DaemonThread.named("schism-lease"));
     private final List<List<Session>> clients = new ArrayList<>();
     private volatile Duration granted = Duration.ZERO;
-    /** When the trouble was over; {@link Long#MAX_VALUE} before. By {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} at which the disruption ended; {@link Long#MAX_VALUE} until then. */
     private volatile long over;
 
     /**
      * Starts the cluster and waits until it serves.
      *
-     * @param directory new; keeps the nodes' logs
+     * @param directory a new directory for the node logs
      * @throws EnvironmentException when the cluster does not come up
      */
     public LivingClients(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
@@ -102,8 +102,8 @@ public final class LivingClients implements AutoCloseable {
      * Repeatedly exposes all clients to each {@link Trouble}.
      *
      * @param session the timeout of their leases
-     * @param pause how long clients and leaders stand still; zero for not at all
-     * @param budget after this time nothing new begins
+     * @param pause the length of client and leader pauses; zero for none
+     * @param budget the time after which no new round starts
      */
     public Found measure(Way way, Duration session, Duration pause, Duration budget) {
         long end = System.nanoTime() + budget.toNanos();
@@ -126,7 +126,7 @@ public final class LivingClients implements AutoCloseable {
         return new Found(granted, all, problem);
     }
 
-    /** Whether the lease of each client has ended; those that had none are left out. */
+    /** Runs one disruption and returns whether each lease expired, omitting clients without a lease. */
     private List<Boolean> trouble(Trouble trouble, Way way, Duration session, Duration pause) {
         Node leader = cluster.whole().node();
         over = Long.MAX_VALUE;
@@ -196,8 +196,7 @@ public final class LivingClients implements AutoCloseable {
                     var unused = leases.keepAlive(lease);
                 }
                 if (sent >= over) {
-                    // A leader that was cut off may still renew, from memory, a lease that has ended. A write needs the
-                    // others.
+                    // A stale leader may still renew an expired lease from memory, whereas a write needs a quorum.
                     leases.put("session", "", lease);
                     return Optional.of(false);
                 }

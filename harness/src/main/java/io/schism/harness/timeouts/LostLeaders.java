@@ -15,7 +15,7 @@ import java.util.function.IntConsumer;
  * Not thread-safe.
  */
 public final class LostLeaders implements AutoCloseable {
-    /** How long the others go on without the lost leader, so that it has missed writes when it comes back. */
+    /** How long the failed leader stays down after the failover, so that it misses some writes. */
     private static final Duration WITHOUT_IT = Duration.ofMillis(300);
 
     private final Timeouts timeouts;
@@ -25,7 +25,7 @@ public final class LostLeaders implements AutoCloseable {
     /**
      * Starts the cluster and waits until it serves.
      *
-     * @param directory new; keeps the nodes' logs
+     * @param directory a new directory for the node logs
      * @throws IllegalArgumentException when the system refuses these timeouts, in one line
      * @throws EnvironmentException when the cluster does not come up
      */
@@ -36,12 +36,12 @@ public final class LostLeaders implements AutoCloseable {
     }
 
     /**
-     * Loses leaders, and pauses one before each loss so that the next pause meets another leader. Ends the cluster.
+     * Measures failovers, then stops the cluster. Pauses and failures alternate, so that each pause hits a new leader.
      *
-     * @param pause how long leaders stand still without being lost; zero for no pauses
-     * @param most how many leaders to lose at most
-     * @param budget after this time no other leader is lost; the first one always is
-     * @param progress told how many were lost
+     * @param pause the length of leader pauses; zero for none
+     * @param most the maximum number of failovers
+     * @param budget the time after which no failover starts, except the first
+     * @param progress receives the number of failovers so far
      */
     public Measurement measure(Way way, Duration pause, int most, Duration budget, IntConsumer progress) {
         long end = System.nanoTime() + budget.toNanos();

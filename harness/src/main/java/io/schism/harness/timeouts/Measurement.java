@@ -26,12 +26,12 @@ import java.util.function.Function;
  * The measured failovers of one setting. Immutable.
  *
  * @param timeouts the setting
- * @param lost one entry for each lost leader
+ * @param lost one entry for each failover
  * @param pauses how many pauses of the leader were provoked
- * @param pausesWithElection after how many of them another term had begun
- * @param needless how many leaders were elected that no fault had called for
+ * @param pausesWithElection the number of pauses that led to a new term
+ * @param needless the number of elections without a fault
  * @param problem why it ended early, or empty
- * @param consistency whether the clients saw what a store must show
+ * @param consistency the result of checking the client history
  */
 public record Measurement(
         Timeouts timeouts,
@@ -46,19 +46,19 @@ public record Measurement(
     }
 
     /**
-     * Times since the leader was lost.
+     * The phases of one failover, measured from the fault.
      *
-     * @param outage until a write that was sent after the loss succeeded
-     * @param noticed until a node noticed, by its log; empty when the log does not tell
-     * @param elected until a new leader was elected, by its log; empty when the log does not tell
+     * @param outage the time until a write sent after the fault succeeded
+     * @param noticed the time until a node became a candidate; empty if not logged
+     * @param elected the time until a new leader was elected; empty if not logged
      */
     public record LostLeader(Duration outage, Optional<Duration> noticed, Optional<Duration> elected) {}
 
     /**
-     * The clients' writes and reads, judged as linearizable registers. Immutable.
+     * The result of checking the client history for linearizability. Immutable.
      *
-     * @param reason in a sentence, why the verdict is what it is
-     * @param operations how many writes and reads were judged
+     * @param reason the reason for the verdict
+     * @param operations the number of operations checked
      */
     public record Consistency(Verdict verdict, String reason, int operations) {
         private static final Consistency NONE = new Consistency(Verdict.UNKNOWN, "nothing was recorded", 0);
@@ -72,7 +72,7 @@ public record Measurement(
                                 file, HistoryOptions.ofDefaults().withTolerateTornEnd(true))
                         .history();
                 CheckResult result = Linearizable.of(Models.named("register")).check(history, Budget.ofDefaults());
-                // What failed had no effect, and is not judged.
+                // Failed operations had no effect and are not checked.
                 int failed = (int) history.operations().stream()
                         .filter(each -> each.type() == Operation.Type.FAIL)
                         .count();
@@ -112,7 +112,7 @@ public record Measurement(
         return new Spread(lost.stream().map(LostLeader::outage).toList());
     }
 
-    /** The median of one of the other times; empty when no log tells. */
+    /** Returns the median of a failover phase; empty if it was never logged. */
     public Optional<Duration> median(Function<LostLeader, Optional<Duration>> time) {
         List<Duration> known =
                 lost.stream().flatMap(each -> time.apply(each).stream()).toList();

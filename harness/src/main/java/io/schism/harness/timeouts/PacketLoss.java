@@ -16,8 +16,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Real loss on the way between nodes of this machine: nftables drops a share of the packets to and from their peer ports, and TCP has to send them
- * again. The rules belong to a process of their own and go with it, however this program ends. Not thread-safe.
+ * Drops a fraction of the packets to and from local peer ports with nftables, forcing TCP retransmissions. A child
+ * process owns the rules, so they disappear however the JVM exits. Not thread-safe.
  */
 final class PacketLoss implements AutoCloseable {
     private static final Pattern PACKETS = Pattern.compile("counter packets (\\d+)");
@@ -54,7 +54,7 @@ final class PacketLoss implements AutoCloseable {
     /**
      * Starts dropping packets.
      *
-     * @param share of the packets that vanish in each direction
+     * @param share the fraction of packets to drop in each direction
      * @throws EnvironmentException when nftables is missing or refuses
      */
     static PacketLoss start(List<Site> sites, double share) {
@@ -63,8 +63,7 @@ final class PacketLoss implements AutoCloseable {
                 .orElseThrow(() -> new EnvironmentException("no nft found (Debian: apt-get install nftables)"));
         String table = "schism_loss_" + ProcessHandle.current().pid() + "_" + System.nanoTime();
         StringBuilder rules = new StringBuilder("add table inet " + table + " { flags owner; }\n"
-                // On the way in: a packet that is dropped on the way out is reported to its sender, which no network
-                // does.
+                // Drop on input: a drop on output is reported to the sender, unlike real packet loss.
                 + "add chain inet " + table + " loss { type filter hook input priority 0; }\n");
         for (Site site : sites) {
             for (String end : List.of("ip daddr %1$s tcp dport %2$d", "ip saddr %1$s tcp sport %2$d")) {

@@ -44,18 +44,18 @@ final class Probes implements AutoCloseable {
     private volatile boolean over;
 
     /**
-     * Begins to write.
+     * Starts the probes.
      *
      * @param clients opens a client of the workload {@code register} at a node
-     * @param deadline of each write
+     * @param deadline the timeout of each write
      * @param gap time between two writes to the cluster; longer when that takes too many threads
-     * @param history where all is recorded; closed after the probes
+     * @param history records all operations; must be closed after the probes
      */
     Probes(Function<Node, Client> clients, Environment environment, Duration deadline, Duration gap, Recorder history) {
         this.history = history;
         int nodes = environment.nodes().size();
         long between = gap.toNanos() * nodes;
-        // So that each thread has an answer or a deadline behind it when its turn comes.
+        // Use enough threads that each one's previous write has completed or timed out before its next turn.
         int turns = (int) Math.min(MOST_THREADS, deadline.toNanos() / between + 2);
         long period = Math.max(turns * between, deadline.toNanos() * turns / (turns - 1));
         long start = System.nanoTime();
@@ -106,7 +106,7 @@ final class Probes implements AutoCloseable {
                 newest = key;
             }
             process = completed(process, invocation, outcome);
-            // On a machine that is too busy a turn is left out instead of made up for.
+            // An overloaded machine skips missed turns instead of catching up.
             next += period * Math.max(1, 1 + (System.nanoTime() - next - 1) / period);
         }
     }
@@ -124,12 +124,12 @@ final class Probes implements AutoCloseable {
         try {
             return client.invoke(invocation);
         } catch (StoreException silent) {
-            // The node is lost or knows no leader: that is what is measured.
+            // The node is down or has no leader, which is the outage being measured.
             return Outcome.of(silent, client.readOnly(invocation));
         }
     }
 
-    /** Records it; returns the number of the process that goes on, which is another when the outcome is unknown. */
+    /** Records a completion and returns the next process number, which changes after an indeterminate outcome. */
     private int completed(int process, Operation invocation, Outcome outcome) {
         Object value = outcome.type() == Operation.Type.OK ? outcome.value() : invocation.value();
         history.record(
@@ -137,19 +137,19 @@ final class Probes implements AutoCloseable {
         return outcome.type() == Operation.Type.INFO ? processes.getAndIncrement() : process;
     }
 
-    /** From now on, the first success of a write that is sent at this time or later is kept. */
+    /** Starts watching for the first successful write sent at or after the given time. */
     void await(long sentFrom) {
         from.set(Long.MAX_VALUE);
         served.set(Long.MAX_VALUE);
         from.set(sentFrom);
     }
 
-    /** When the first such write succeeded, or {@link Long#MAX_VALUE}. */
+    /** Returns when the awaited write succeeded, or {@link Long#MAX_VALUE} if it has not yet. */
     long served() {
         return served.get();
     }
 
-    /** Through how many nodes a write has succeeded that was sent after this time. */
+    /** Returns the number of nodes that acknowledged a write sent after the given time. */
     long through(long since) {
         return lastSent.values().stream()
                 .filter(last -> last.get() - since > 0 && last.get() != Long.MIN_VALUE)

@@ -42,14 +42,14 @@ import java.util.function.Function;
 
 /** A running cluster under the requested conditions, with continuous writes through every node. Not thread-safe. */
 final class RealCluster implements AutoCloseable {
-    /** What the clients did and saw, in the cluster's directory. */
+    /** The name of the client history file in the cluster's directory. */
     static final String HISTORY = "history.jsonl";
 
     private static final Duration READY = Duration.ofMinutes(2);
     private static final Duration ANSWER = Duration.ofSeconds(1);
     private static final long BETWEEN_LOOKS_MS = 5;
 
-    /** The user's code may open a connection for each look. */
+    /** The poll interval for plugins, which may open a connection per poll. */
     private static final long BETWEEN_OWN_LOOKS_MS = 100;
 
     private final TestedSystem system;
@@ -68,13 +68,13 @@ final class RealCluster implements AutoCloseable {
     private final RoleWatch roles;
     private final boolean own;
 
-    /** Who leads, and in which term; the term is 0 where the system does not tell. */
+    /** The leader and its term; the term is 0 if the system does not report it. */
     record Leader(Node node, long term) {}
 
     /**
      * Starts the cluster and waits until it serves.
      *
-     * @param directory new; keeps the nodes' logs
+     * @param directory a new directory for the node logs
      * @throws IllegalArgumentException when the system refuses these timeouts, in one line
      * @throws EnvironmentException when the cluster does not come up
      */
@@ -82,10 +82,10 @@ final class RealCluster implements AutoCloseable {
         random = new SplittableRandom(seed);
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
         patience = Duration.ofSeconds(20).plus(timeouts.election().multipliedBy(20));
-        // Connections between followers can come back last, and nobody can ask for them.
+        // Connections between followers may recover last, and their state cannot be queried.
         quiet = Duration.ofMillis(200).plus(timeouts.heartbeat()).plus(roundTrip.multipliedBy(2));
-        // A follower of etcd waits anew after each heartbeat. One of Ratis only looks after each wait whether there was
-        // any.
+        // An etcd follower resets its timer on each heartbeat. A Ratis follower checks for heartbeats only when its
+        // timer expires.
         cycle = conditions.system().equals("ratis") ? timeouts.election() : timeouts.heartbeat();
         deadline = ANSWER.plus(roundTrip.multipliedBy(4));
         own = conditions.own();
@@ -155,7 +155,7 @@ final class RealCluster implements AutoCloseable {
                         layout, Optional.empty(), Optional.of(NodeDisks.create(layout.nodes(), directory, false)));
     }
 
-    /** A new connection of a client to this node. */
+    /** Opens a client session to the node. */
     Session connect(Node node) {
         return system.session(environment.clientAddress(node), deadline);
     }
@@ -164,7 +164,7 @@ final class RealCluster implements AutoCloseable {
         return environment.nodes();
     }
 
-    /** Nanoseconds since the cluster was begun: the clock of its log of roles. */
+    /** Returns the nanoseconds since the cluster was created, which is the clock of the role log. */
     long now() {
         return System.nanoTime() - origin;
     }
@@ -184,7 +184,7 @@ final class RealCluster implements AutoCloseable {
         sleep(Duration.ofNanos(random.nextLong(cycle.toNanos() + 1)));
     }
 
-    /** Waits until a write that was sent from now on succeeds; when that was, by {@link #now}. */
+    /** Waits until a write sent after this call succeeds, and returns that time on the clock of {@link #now}. */
     long served() {
         long from = System.nanoTime();
         probes.await(from);
@@ -256,7 +256,7 @@ final class RealCluster implements AutoCloseable {
         }
     }
 
-    /** The leader of a system of the user's, if all nodes are ready. The term is the highest in any log. */
+    /** Returns a plugin system's leader if all nodes are healthy. The term is the highest in any log. */
     private Optional<Leader> named() {
         if (!nodes().stream().allMatch(node -> system.healthy(environment, node, deadline))) {
             return Optional.empty();

@@ -10,11 +10,11 @@ import java.util.Optional;
  *
  * @param conditions the network and disk conditions
  * @param pause the longest pause of a leader that must cause no election
- * @param disk the mean write to the disk with which the simulation agrees with the measured recovery
+ * @param disk the mean disk latency fitted to the measured recovery time
  * @param grid all simulated settings
  * @param chosen the recommended setting as it was simulated; empty when no setting of the grid will do
  * @param measured the measurements in order; the first was used to calibrate
- * @param rules the rules that people quote
+ * @param rules the evaluated rules of thumb
  */
 public record Recommendation(
         Conditions conditions,
@@ -45,7 +45,7 @@ public record Recommendation(
                 .reduce((first, last) -> last);
     }
 
-    /** The faster setting that was measured for comparison; empty when too few leaders were lost to say anything. */
+    /** Returns the measurement of the faster alternative; empty if it has too few failovers. */
     public Optional<Measurement> neighbour() {
         return chosen.flatMap(setting -> measured.stream()
                 .skip(1)
@@ -63,10 +63,7 @@ public record Recommendation(
         return confirmation().filter(Recommendation::confirms).isPresent() ? Verdict.VALID : Verdict.UNKNOWN;
     }
 
-    /**
-     * Whether a measurement speaks for its setting: it came to its end, enough leaders were lost, no pause cost an election, and the clients saw nothing
-     * wrong.
-     */
+    /** Returns whether a measurement finished with enough failovers, no election after a pause, and a valid history. */
     static boolean confirms(Measurement measured) {
         return measured.problem().isEmpty()
                 && measured.lost().size() >= Check.FEWEST

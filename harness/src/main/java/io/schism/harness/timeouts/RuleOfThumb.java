@@ -10,10 +10,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A rule that people quote, held against the simulated setting that was found best.
+ * A common tuning rule, compared with the best simulated setting.
  *
- * @param rule the rule, with who says it
- * @param outcome what came of it, in a sentence
+ * @param rule the rule and its source
+ * @param outcome the result of the comparison
  */
 public record RuleOfThumb(String rule, String outcome) {
     /** Failover times within this ratio count as equal. */
@@ -25,9 +25,9 @@ public record RuleOfThumb(String rule, String outcome) {
      * Tests the rules.
      *
      * @param chosen the best setting, simulated
-     * @param pause what must be ridden out
+     * @param pause the pause to tolerate
      * @param simulated simulates another setting
-     * @param seed of the round trips
+     * @param seed the seed for sampling round-trip times
      */
     static List<RuleOfThumb> test(
             Conditions conditions, Forecast chosen, Duration pause, Function<Timeouts, Forecast> simulated, long seed) {
@@ -71,7 +71,7 @@ public record RuleOfThumb(String rule, String outcome) {
                 .toList());
     }
 
-    /** A client that sends heartbeats as often as the leader does, and pauses as long. */
+    /** Evaluates the session rule for a client with the leader's heartbeat interval and pause. */
     private static String session(
             Conditions conditions, Duration heartbeat, Duration slowest, Duration pause, long seed) {
         Duration timeout = heartbeat.multipliedBy(2).plus(slowest);

@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Judges the timeout of a session: a client that lives must not lose its lease. Only etcd has leases. Immutable.
+ * Checks that a live client keeps its lease under a session timeout. Only etcd has leases. Immutable.
  *
  * @param conditions the network and disk conditions
- * @param timeouts of the cluster that keeps the session
- * @param session its timeout
- * @param pause the longest pause of the client, or of the leader, that must not end it; zero when nothing is demanded
+ * @param timeouts the cluster's timeouts
+ * @param session the lease TTL
+ * @param pause the longest client or leader pause that must not expire the lease; zero for no requirement
  */
 public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration session, Duration pause) {
     public SessionCheck {

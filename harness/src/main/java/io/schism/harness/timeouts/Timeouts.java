@@ -7,7 +7,7 @@ import java.time.Duration;
  * A heartbeat interval and an election timeout.
  *
  * @param heartbeat time between two heartbeats of a leader
- * @param election election timeout as the system's users set it: the shortest wait of a follower in etcd, the longest in Apache Ratis
+ * @param election the configured election timeout: a follower's minimum wait in etcd, its maximum in Apache Ratis
  */
 public record Timeouts(Duration heartbeat, Duration election) {
     /** {@code 50 ms/500 ms}. */

@@ -27,7 +27,7 @@ class SimulateCommandTest {
     @TempDir
     Path directory;
 
-    /** Simulations are the same everywhere, so the examples can be compared to the letter. */
+    /** Simulations are deterministic, so the guide's examples must match exactly. */
     @Test
     void printsWhatTheGuideShows() throws IOException {
         Matcher example =

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code schism tune --check} names as wrong without starting a cluster. */
+/** Tests the problems that {@code schism tune} reports without starting a cluster. */
 class TuneCommandTest {
     @Test
     void namesAnElectionTimeoutBelowTheRoundTrip() {

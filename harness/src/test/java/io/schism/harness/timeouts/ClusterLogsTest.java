@@ -27,7 +27,7 @@ class ClusterLogsTest {
             "{\"level\":\"warn\",\"msg\":\"leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow"
                     + " disk\",\"to\":\"1c78\",\"heartbeat-interval\":\"50ms\",\"expected-duration\":\"100ms\",\"exceeded-duration\":\"1.25s\"}";
 
-    /** Of released versions, as they wrote it, and as others have collected it. */
+    /** Covers log lines of released versions, both raw and wrapped by log collectors. */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

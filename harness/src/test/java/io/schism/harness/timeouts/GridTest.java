@@ -30,7 +30,7 @@ class GridTest {
         assertThat(GRID.best(PAUSE)).contains(RIGHT);
     }
 
-    /** A setting that rides out 504 ms is none for pauses of 500 ms. */
+    /** Tolerating 504 ms leaves too little margin for pauses of 500 ms. */
     @Test
     void recommendsWithAMargin() {
         assertThat(GRID.best(Duration.ofMillis(335))).contains(RIGHT);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a cluster leaves behind, and what a search makes of it that was interrupted. */
+/** Tests reading a cluster's files and resuming an interrupted search. */
 class TrialLogTest {
     private static final Timeouts FIRST = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
     private static final Conditions CONDITIONS =

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** One simulated cluster, from its start through some faults, step by step: as text, as JSON and as a page. */
+/** Traces one simulated cluster through scripted faults, and renders the trace as text, JSON or HTML. */
 final class ElectionSteps {
     private final int nodes;
     private final Duration end;
@@ -33,7 +33,7 @@ final class ElectionSteps {
     /** A trace entry; {@code step} is null for the start or end of a fault. */
     private record Line(long nanos, String words, @Nullable Step step) {}
 
-    /** A fault that was injected; {@code to} is when it ended, or the end. */
+    /** An injected fault; {@code to} is when it was healed, or the end of the simulation. */
     private record Done(ScriptedFault.Hit hit, long from, long to) {}
 
     /** An action scheduled at a simulated time. */
@@ -149,7 +149,7 @@ final class ElectionSteps {
 
     private record Row(String time, String words, boolean fault) {}
 
-    /** The page, with the same drawing of the cluster as the report of a run. */
+    /** Renders the HTML page, with the cluster diagram that run reports use. */
     String page(String conditions) {
         List<Row> rows = lines.stream()
                 .filter(ElectionSteps::isTold)

@@ -37,9 +37,9 @@ record ScriptedFault(
     enum Kind {
         KILL,
         PAUSE,
-        /** Messages get lost in both directions. */
+        /** Drops messages in both directions. */
         CUT,
-        /** Only messages from the first to the second side. */
+        /** Drops messages from the first side to the second only. */
         CUT_ONE_WAY
     }
 
@@ -116,7 +116,7 @@ record ScriptedFault(
                 .toList();
     }
 
-    /** A fault with the nodes that it hits. */
+    /** A fault with its targets resolved to nodes. */
     record Hit(ScriptedFault fault, List<Integer> who, List<Integer> others) {
         void inject(Simulation simulation) {
             each(simulation::kill, simulation::pause, simulation::cut);
@@ -164,7 +164,7 @@ record ScriptedFault(
             return who.stream().map(node -> "n" + (node + 1)).toList();
         }
 
-        /** The links that it cuts. */
+        /** Returns the directed links that the fault cuts. */
         List<Link> links() {
             List<Link> links = new ArrayList<>();
             each(node -> {}, node -> {}, (from, to) -> links.add(new Link("n" + (from + 1), "n" + (to + 1))));

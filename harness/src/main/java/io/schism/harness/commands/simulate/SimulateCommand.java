@@ -179,7 +179,7 @@ public final class SimulateCommand extends Subcommand {
         return heartbeat == null ? Duration.ofMillis(100) : heartbeat;
     }
 
-    /** From a percentage as users write it, to a number from 0 to 1. */
+    /** Parses a percentage, such as {@code 0.1%}, into a fraction. */
     public static double share(String percent) {
         try {
             return Double.parseDouble(percent.replaceFirst("%$", "")) / 100;

@@ -34,7 +34,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     /** With fewer failovers than this, p90 equals the maximum. */
     private static final int TEN = 10;
 
-    /** Lines to copy. */
+    /** Configuration lines that the user can copy. */
     record Flags(String name, String text) {}
 
     /** A measured setting in the table of the page. */
@@ -77,7 +77,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     }
 
     /**
-     * How pauses of the leader went, in a sentence; empty when none was tried.
+     * Summarizes the effect of leader pauses; empty if none was tested.
      *
      * @param simulated the same setting, simulated
      */
@@ -115,7 +115,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 .orElse(text + "linearizable.");
     }
 
-    /** The answer in a few sentences. */
+    /** Summarizes the recommendation in a few sentences. */
     String answer() {
         if (found.chosen().isEmpty()) {
             return "No setting up to the longest that was simulated tolerates pauses of "
@@ -188,7 +188,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                                     "etcd",
                                     "--heartbeat-interval=" + heartbeat + " --election-timeout=" + election
                                             + " --pre-vote=true")
-                            // An idle leader of Ratis is silent for half of the shortest wait.
+                            // An idle Ratis leader sends a heartbeat every half of the minimum timeout.
                             : new Flags(
                                     "Apache Ratis",
                                     "raft.server.rpc.timeout.min=" + 2 * heartbeat + "ms\nraft.server.rpc.timeout.max="
@@ -249,7 +249,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 + ". " + Amounts.count(found.grid().settings().size(), "setting") + " simulated, calibrated with "
                 + Amounts.count(found.measured().get(0).lost().size(), "failover") + ". "
                 + judged(found.measured().stream()
-                        // The answer tells of the setting that was to be confirmed.
+                        // The summary already reports a violation at the chosen setting.
                         .filter(each -> !each.isEmpty()
                                 && !(each.broke()
                                         && found.confirmation()
@@ -340,7 +340,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
             List<Row> measured,
             List<RuleOfThumb> rules) {}
 
-    /** {@code tune.html}: one file that opens offline. */
+    /** Renders {@code tune.html}, a self-contained page. */
     String page() {
         Verdict verdict = found.verdict();
         String word = recommended().map(best -> best.timeouts().toString()).orElse("none");

@@ -83,7 +83,7 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, 
         return ExitCode.of(judgement.verdict()).number();
     }
 
-    /** The verdict with its reasons, and what was measured. */
+    /** Formats the verdict, its reasons and the measurement. */
     String text(Judgement judgement, @Nullable Seen seen) {
         List<String> lines = new ArrayList<>();
         boolean demands = !check.pause().isZero() || check.longestOutage().isPresent();

@@ -20,14 +20,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code schism tune} for a system of the user's own: measures each setting of {@code --try}, and says which is best.
+ * {@code schism tune} for a plugin system: measures each setting of {@code --try} and reports the best.
  *
- * @param budget for all settings together
- * @param machine what to say about this machine, or empty
+ * @param budget the time limit for all settings together
+ * @param machine a note about the test machine, or empty
  */
 record TuneComparison(
         Comparison comparison, Map<String, Conditions> settings, Duration budget, Path folder, String machine) {
-    /** Reads {@code NAME=A,B,C}; without it, the system is measured as it is. Refuses what cannot be measured. */
+    /** Parses and validates {@code NAME=A,B,C}. Without {@code --try}, returns the system as configured. */
     static Map<String, Conditions> settings(Conditions conditions, @Nullable String tried) {
         if (conditions.create(Map.of()).environment().isPresent()) {
             throw new UsageException(conditions.system() + " starts its nodes itself; tune needs a ProcessCluster");
