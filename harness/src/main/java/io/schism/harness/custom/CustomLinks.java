@@ -25,7 +25,7 @@ final class CustomLinks implements NetworkControl {
     public Optional<String> refusal(LinkImpairment impairment) {
         return impairment instanceof Drop
                 ? Optional.empty()
-                : Optional.of("a cluster of your own can only lose messages, not " + impairment.kind() + " them");
+                : Optional.of("a user-defined cluster can only drop messages, not " + impairment.kind() + " them");
     }
 
     @Override

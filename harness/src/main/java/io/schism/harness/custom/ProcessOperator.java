@@ -69,7 +69,7 @@ final class ProcessOperator
 
     @Override
     public String nobody() {
-        return "no node says that it leads";
+        return "no node reports itself as leader";
     }
 
     @Override
@@ -126,7 +126,7 @@ final class ProcessOperator
     public Optional<String> refusal(Action action) {
         return action == Action.SNAPSHOT
                 ? CustomFaults.missing(cluster, false, "takeSnapshot")
-                : Optional.of("a system of your own has no maintenance but snapshots; take maintenance:snapshot");
+                : Optional.of("user-defined systems support only snapshot maintenance; use maintenance:snapshot");
     }
 
     @Override

@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Several checkers as one: the worst verdict wins. A checker that breaks is unknown and keeps no other from judging. When a fault broke off after it
- * had begun to destroy data, or the harness itself failed, only what the system did before counts.
+ * Combines several checkers; the worst verdict wins. A checker that throws yields unknown and does not affect the
+ * others. After a partially injected destructive fault or a harness failure, only earlier operations are checked.
  *
- * @param name the name of the whole
- * @param checkers what judges the history
- * @param findings results that do not come from the history, such as a fault without proof; one of the same name as a checker is replaced by
- *     what that checker says now
+ * @param name the name of the combined result
+ * @param checkers the checkers to run on the history
+ * @param findings results from outside the history, such as an unverified fault; a checker's result replaces a finding
+ *     with the same name
  */
 public record CombinedChecker(String name, List<Checker> checkers, List<CheckResult> findings) implements Checker {
-    /** The phase of a fault that broke off half-way, in the operations of the nemesis; their {@code since} is when it began. */
+    /** The nemesis phase of a partially injected fault. Its {@code since} field is the start of the injection. */
     static final String HALF_DONE = "half-done";
 
-    /** The phase of an internal failure of the harness; its {@code since} is when that happened. */
+    /** The nemesis phase of a harness failure. Its {@code since} field is the time of the failure. */
     static final String HARNESS_FAILED = "harness-failed";
 
     public CombinedChecker {
@@ -41,7 +41,7 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
         List<CheckResult> others = findings.stream()
                 .filter(finding -> !judged.contains(finding.checker()))
                 .toList();
-        // A doubt about the run itself comes first: it is often why a checker could decide nothing.
+        // Problems with the run itself come first, because they often explain why a checker is inconclusive.
         List<CheckResult> parts = new ArrayList<>(others.stream()
                 .filter(finding -> finding.verdict() == Verdict.UNKNOWN)
                 .toList());
@@ -76,16 +76,16 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
                 .toList());
     }
 
-    /** Some checkers look at more than the history. */
+    /** Downgrades a violation to unknown unless it precedes the cutoff. Some checkers use data outside the history. */
     private static CheckResult excused(CheckResult part, long spoilt) {
         return part.verdict() == Verdict.INVALID && part.contradictedAt().orElse(spoilt) >= spoilt
                 ? CheckResult.unknown(
                         part.checker(),
-                        "the harness had damaged the cluster by then, so this does not count: " + part.reason())
+                        "not counted, because the harness had already damaged the cluster: " + part.reason())
                 : part;
     }
 
-    /** The checker's answer, or an unknown one that says how it broke. */
+    /** Runs a checker and converts a crash to an unknown result that names the cause. */
     public static CheckResult careful(Checker checker, History history, Budget budget) {
         try {
             return checker.check(history, budget);
@@ -93,7 +93,8 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
             return CheckResult.unknown(checker.name(), "the checker failed: " + e);
         } catch (OutOfMemoryError e) {
             return CheckResult.unknown(
-                    checker.name(), "the heap is full; give more with SCHISM_JAVA_OPTS=-Xmx8g, or a smaller history");
+                    checker.name(),
+                    "the heap is full; raise it with SCHISM_JAVA_OPTS=-Xmx8g, or check a smaller history");
         }
     }
 }

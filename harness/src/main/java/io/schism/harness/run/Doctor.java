@@ -32,23 +32,25 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what this machine can and cannot do, and how to get what is missing. Used by one thread. */
+/** Checks which features this machine supports and how to enable the missing ones. Not thread-safe. */
 public final class Doctor {
     private final Optional<String> program;
     private final List<String> hosts;
 
-    /** Looks at this machine; {@code program} is the one to test, for systems that take one, and empty leaves it to the system. */
+    /**
+     * Creates a doctor for this machine. {@code program} is the binary under test; empty selects the system's default.
+     */
     public Doctor(Optional<String> program) {
         this(program, List.of());
     }
 
-    /** Looks also at these machines of the environment {@code ssh}. */
+    /** Creates a doctor that also checks the given hosts of the {@code ssh} environment. */
     public Doctor(Optional<String> program, List<String> hosts) {
         this.program = Objects.requireNonNull(program, "program");
         this.hosts = List.copyOf(hosts);
     }
 
-    /** Systems, environments, and what the faults of local nodes need of this machine. */
+    /** Checks the systems, the environments and the prerequisites of faults on local nodes. */
     public List<Finding> machine() {
         List<Callable<List<Finding>>> questions = new ArrayList<>();
         questions.add(() -> List.of(new Finding("machine", true, Version.ofMachine())));
@@ -56,7 +58,7 @@ public final class Doctor {
         questions.add(Doctor::local);
         questions.add(Doctor::disks);
         questions.add(Doctor::docker);
-        // Each of them waits for processes or for Docker, so all are asked at once.
+        // The checks wait for processes or for Docker, so they run in parallel.
         ExecutorService asking = Executors.newFixedThreadPool(questions.size());
         try {
             List<Finding> findings = new ArrayList<>();
@@ -64,7 +66,7 @@ public final class Doctor {
                 try {
                     findings.addAll(answer.get());
                 } catch (ExecutionException e) {
-                    findings.add(new Finding("doctor", false, "a question broke: " + e.getCause()));
+                    findings.add(new Finding("doctor", false, "a check failed: " + e.getCause()));
                 }
             }
             return findings;
@@ -77,11 +79,11 @@ public final class Doctor {
     }
 
     /**
-     * Every fault, with the reason where there is none; before them how packets are changed, where there are several ways. A single finding
-     * with the reason when no node of this system can be made there at all.
+     * Returns the availability of each fault, preceded by the packet manipulation method if there is a choice. Returns
+     * a single finding with the reason if the environment cannot create nodes of this system.
      *
      * @param environment {@code local}, {@code docker} or {@code ssh}
-     * @param name the system's
+     * @param name the name of the system
      */
     public List<Finding> faults(String environment, String name) {
         RunOptions run = RunConfiguration.builder().environment(environment).system(name);
@@ -110,13 +112,13 @@ public final class Doctor {
         } catch (EnvironmentException none) {
             return List.of(new Finding("nodes", false, String.valueOf(none.getMessage())));
         } catch (IOException e) {
-            throw new EnvironmentException("no folder for temporary files: " + e.getMessage(), e);
+            throw new EnvironmentException("cannot create a temporary directory: " + e.getMessage(), e);
         } finally {
             delete(folder);
         }
     }
 
-    /** Local nodes, their clocks, and what they can be frozen and limited by. */
+    /** Checks support for local nodes, clock faults and cgroups. */
     private static List<Finding> local() {
         List<Finding> findings = new ArrayList<>();
         findings.add(new Finding("local", true, "nodes as processes of this machine"));
@@ -148,7 +150,7 @@ public final class Doctor {
         return new Finding(name, refusal.isEmpty(), refusal.orElse(words));
     }
 
-    /** Containers, and by name what this engine cannot do with them because of where and how it runs. */
+    /** Checks the container engine and lists the features that its setup rules out. */
     private static List<Finding> docker() {
         Optional<String> refusal = DockerEngine.refusal();
         if (refusal.isPresent()) {

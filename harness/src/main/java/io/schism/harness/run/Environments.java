@@ -19,17 +19,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Makes the environment that a configuration names. Stateless. */
+/** Creates the environment that a configuration selects. */
 public final class Environments {
 
     private Environments() {}
 
     /**
-     * Makes the environment of a run; no node runs yet.
+     * Creates the environment of a run without starting any node.
      *
-     * @param directory the run's directory
-     * @param disks whether faults will need a disk for each node
-     * @param narrator told in a line what takes long
+     * @param directory the run directory
+     * @param disks whether the faults need a fault-injecting disk for each node
+     * @param narrator receives progress messages about slow steps
      */
     static Environment create(
             RunConfiguration configuration,
@@ -63,14 +63,14 @@ public final class Environments {
     }
 
     /**
-     * Takes the user's machines; the first {@code nodes} of them get a node.
+     * Creates an SSH environment with one node on each of the first {@code nodes} hosts.
      *
-     * @param directory gives the run its name there, and receives the logs
-     * @throws EnvironmentException when a machine refuses
+     * @param directory the run directory, which names the run on the hosts and receives the logs
+     * @throws EnvironmentException if a host cannot be used
      */
     public static SshEnvironment machines(
             List<String> hosts, int nodes, TestedSystem system, Path directory, Consumer<String> narrator) {
-        var unused = system.recipe(Optional.empty()); // refuses what can run only here
+        var unused = system.recipe(Optional.empty()); // throws if the system can only run locally
         return SshEnvironment.create(new SshOptions(
                 directory.getFileName().toString(),
                 hosts,
@@ -108,7 +108,7 @@ public final class Environments {
                 : DockerEnvironment.create(engine, options);
     }
 
-    /** With the system's data files, so that damage to unknown ones is refused before the run. */
+    /** Registers the system's data files, so that corrupting an unknown kind of file is rejected before the run. */
     private static NodeDisks known(NodeDisks disks, TestedSystem system) {
         disks.files(system.dataFiles());
         return disks;

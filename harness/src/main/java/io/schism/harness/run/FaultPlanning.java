@@ -42,7 +42,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the plan of a run from what the configuration says about faults: drawn from the seed, read from a file, or aimed while the run goes on. */
+/** Plans the faults of a run: generated from the seed, read from a file, or targeted during the run. */
 final class FaultPlanning {
     private static final Duration QUESTION = Duration.ofMillis(700);
 
@@ -52,9 +52,9 @@ final class FaultPlanning {
     private final FaultSelection selection;
 
     /**
-     * Reads the plan, if one is given, and else the faults to draw from.
+     * Reads the plan file if there is one, and otherwise parses the fault selection.
      *
-     * @throws IllegalArgumentException for a fault or a parameter that is not known, or a file that is no plan, in one line
+     * @throws IllegalArgumentException if a fault or parameter is unknown, or the file is not a valid plan
      */
     FaultPlanning(RunConfiguration configuration) {
         this.configuration = configuration;
@@ -77,7 +77,7 @@ final class FaultPlanning {
         return selected;
     }
 
-    /** The controls that faults of this run may need; known before the environment is made. */
+    /** Returns the controls that the faults may need. Can be called before the environment exists. */
     Set<Control<?>> needs() {
         if (configuration.aimed()) {
             return Aim.needs(catalog);
@@ -85,7 +85,7 @@ final class FaultPlanning {
         return given.map(catalog::needs).orElseGet(() -> catalog.needs(selection));
     }
 
-    /** What faults of this run can use. */
+    /** Returns the controls that the environment and the system offer to faults. */
     Controls controls(Environment environment, TestedSystem system) {
         return Controls.builder(new View(environment, system), environment.processes(), system.network(environment))
                 .add(ClockControl.class, environment.clocks())
@@ -102,18 +102,18 @@ final class FaultPlanning {
     }
 
     /**
-     * The faults of a run, ready to begin.
+     * The faults of a run, ready to start.
      *
-     * @param needs the controls that they use
-     * @param words how the run goes, for the user: {@code under 5 faults}
-     * @param start lets a nemesis begin with them
+     * @param needs the controls that the faults use
+     * @param words a phrase for the progress message, such as {@code under 5 faults}
+     * @param start starts a nemesis with these faults
      */
     record Faults(Set<Control<?>> needs, String words, BiConsumer<Nemesis, RunLog> start) {}
 
     /**
-     * Decides on the faults.
+     * Selects the faults.
      *
-     * @throws IllegalArgumentException when something asked for or planned cannot be had here
+     * @throws IllegalArgumentException if a requested or planned fault is unavailable in this environment
      */
     Faults faults(Controls controls, Consumer<String> narrator) {
         if (configuration.aimed()) {
@@ -139,15 +139,15 @@ final class FaultPlanning {
         repertoire.leftOutInWords().forEach(left -> narrator.accept("left out " + left));
         ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit());
         options = configuration.faultInterval().map(options::withInterval).orElse(options);
-        // Each family that was named has to happen, or the run is unknown.
+        // Every fault family that the user named must be injected, or the verdict is unknown.
         options = choice() ? options : options.withRoomFor(repertoire.families().size());
         options = configuration.keepQuorum() ? options.keepingQuorum() : options;
         return Schedule.plan(repertoire, options, configuration.seed());
     }
 
     /**
-     * What was asked for and did not happen, in words: a family of faults, or a fault of a plan that comes after the end of the run. Where faults
-     * are only a choice to draw from, one that happened is enough.
+     * Describes a requested fault family that was never injected, or a planned fault that is scheduled after the end of
+     * the run. If faults are optional, any one injected fault suffices.
      */
     Optional<String> missing(NemesisSummary done) {
         if (configuration.aimed() && done.happened().isEmpty()) {
@@ -155,7 +155,7 @@ final class FaultPlanning {
                     + done.missed().stream()
                             .map(NemesisSummary.Missed::why)
                             .findFirst()
-                            .orElse("there was none that fits this cluster and --time-limit"));
+                            .orElse("no scenario fits this cluster and --time-limit"));
         }
         Set<String> asked = new LinkedHashSet<>();
         selection.items().forEach(item -> asked.add(item.fault()));
@@ -177,7 +177,7 @@ final class FaultPlanning {
                         + ", after the end of the run; give a longer --time-limit"));
     }
 
-    /** Whether the faults are only a choice to draw from, so that one that happened is enough. */
+    /** Returns whether individual faults are optional, so that any one injected fault suffices. */
     private boolean choice() {
         return given.isEmpty() && (selection.everything() || configuration.optionalFaults());
     }
@@ -191,12 +191,15 @@ final class FaultPlanning {
                                 "the run was too short for it; give a longer --time-limit or a shorter --fault-interval");
     }
 
-    /** What carries the plan out; it has not started. */
+    /** Creates a nemesis without starting it. */
     Nemesis nemesis(Controls controls, LongSupplier clock, Consumer<FaultEvent> listener) {
         return new Nemesis(catalog, controls, NemesisOptions.ofDefaults(), clock, listener);
     }
 
-    /** Lets one node after the other lag a little, where that is free: between processes, whose packets pass through here anyway. */
+    /**
+     * Starts delaying one node at a time to provoke stale reads. Applies only to local nodes, whose traffic is proxied
+     * anyway; returns null otherwise.
+     */
     @Nullable LaggingNode lag(Controls controls, Workload workload) {
         return workload.seeksOldAnswers()
                         && configuration.environment().equals("local")

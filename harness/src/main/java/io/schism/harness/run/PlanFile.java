@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What {@code --plan} takes: the {@code faults.jsonl} of a run, a file written by hand, or the plan of a row of the ledger. Stateless. */
+/** Reads the argument of {@code --plan}: a run's {@code faults.jsonl}, a handwritten file, or a built-in plan. */
 public final class PlanFile {
     private PlanFile() {}
 
     /**
      * Reads the planned faults.
      *
-     * @throws IllegalArgumentException when it cannot be read or is no plan, in one line that says where
+     * @throws IllegalArgumentException if the file is unreadable or is not a valid plan
      */
     public static Plan read(Path file) {
         List<Map<String, Object>> lines = new ArrayList<>();

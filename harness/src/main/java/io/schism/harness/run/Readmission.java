@@ -9,8 +9,8 @@ import io.schism.nemesis.target.Node;
 import java.util.List;
 
 /**
- * Adds nodes to the cluster again that were removed unnoticed. A membership fault asks the cluster to remove a node. If that request times out,
- * the fault counts as not injected, but the removal may still take effect later.
+ * Re-adds nodes that were removed unexpectedly. If the removal request of a membership fault times out, the fault
+ * counts as not injected, but the removal may still take effect later.
  */
 final class Readmission {
     private Readmission() {}
@@ -18,7 +18,7 @@ final class Readmission {
     /**
      * Waits for the cluster to recover. If it does not, adds missing nodes again and waits once more.
      *
-     * @param recovery returns when the cluster serves
+     * @param recovery blocks until the cluster is ready
      * @throws EnvironmentException when the cluster does not recover
      */
     static void await(Controls controls, RunLog log, Runnable recovery) {

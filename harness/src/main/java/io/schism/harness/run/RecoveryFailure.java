@@ -38,7 +38,7 @@ final class RecoveryFailure {
     /** The fault families that stop a node and start it again on its data. */
     private static final Set<String> RESTARTING = Set.of("kill", "terminate", "restart", "power");
 
-    /** What marks the line that explains an exit, most specific first. */
+    /** Patterns for the log line that explains an exit, most specific first. */
     private static final List<Pattern> ERROR_LINES = List.of(
             Pattern.compile("^(panic: |fatal error: |Exception in thread |Caused by: )|^[\\w.$]+(Exception|Error)(:|$)"
                     + "|\"level\":\"(fatal|panic)\"|\\bFATAL\\b| C \\| "),
@@ -81,7 +81,7 @@ final class RecoveryFailure {
         } while (dead.size() < unhealthy.size()
                 && System.nanoTime() < deadline
                 && Polling.sleep(Duration.ofMillis(100)));
-        // Running nodes are unhealthy too once the dead ones have taken the quorum with them.
+        // Prefer the dead nodes: running nodes are also unhealthy once the quorum is lost.
         Map<String, String> logs = new LinkedHashMap<>();
         (dead.isEmpty() ? unhealthy : dead)
                 .forEach(node -> logs.put(node.name(), environment.logTail(node, LOG_LINES)));

@@ -21,21 +21,21 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one run is to be. {@link #builder()} starts from the defaults of {@code ./schism test}; {@link RunOptions} says what each option
- * means.
+ * The configuration of one run. {@link #builder()} starts from the defaults of {@code ./schism test}, and
+ * {@link RunOptions} documents each option.
  *
  * @param environment {@code local}, {@code docker} or {@code ssh}
- * @param hosts the machines of {@code ssh}, as the user's {@code ssh} knows them
- * @param faults as {@code --faults} takes them
- * @param optionalFaults whether one of these families may never happen without leaving the run unknown
- * @param targets whom faults may hit; empty leaves it to the profile
- * @param faultInterval mean time between the beginnings of two faults; empty leaves it to the profile
- * @param plan a {@code faults.jsonl}, or {@code builtin:NAME}, to be carried out in place of a plan drawn from the seed
- * @param rate operations a second, all processes together; 0 for as fast as it goes
- * @param operationsPerKey 0 leaves it to the rate
- * @param program the program to test, for systems that take one; empty leaves it to the system
- * @param image image of the nodes in containers; empty leaves it to the system
- * @param commandLine program and arguments that repeat the run
+ * @param hosts the SSH destinations for the {@code ssh} environment
+ * @param faults the faults, in the syntax of {@code --faults}
+ * @param optionalFaults whether the run can be valid although a listed fault was never injected
+ * @param targets the allowed fault targets; empty uses those of the intensity
+ * @param faultInterval the mean time between fault starts; empty uses that of the intensity
+ * @param plan a {@code faults.jsonl} or {@code builtin:NAME} to replay instead of a generated plan
+ * @param rate the total operations per second; 0 means no limit
+ * @param operationsPerKey the operations per key; 0 derives the number from the rate
+ * @param program the binary under test; empty uses the system's default
+ * @param image the container image of the nodes; empty uses the system's default
+ * @param commandLine the command that reproduces the run
  */
 public record RunConfiguration(
         SystemType system,
@@ -65,15 +65,15 @@ public record RunConfiguration(
         boolean keepData,
         List<String> commandLine) {
     private static final int MOST_NODES = 31;
-    /** What ssh takes as a machine and not as an option. */
+    /** Matches a host name that ssh cannot mistake for an option. */
     private static final Pattern HOST = Pattern.compile("[\\w@.:%][\\w@.:%-]*");
 
     private static final int MOST_PROCESSES = 10_000;
 
     /**
-     * Checks the ranges.
+     * Validates the options.
      *
-     * @throws IllegalArgumentException that names the option and what it may be, in one line
+     * @throws IllegalArgumentException if a value is not allowed; the message names the option
      */
     public RunConfiguration {
         if (!List.of("local", "docker", "ssh").contains(environment)) {
@@ -87,11 +87,11 @@ public record RunConfiguration(
         }
         if (!(rate >= 0) || rate > 1e9) {
             throw new IllegalArgumentException(
-                    "--rate (" + written(rate) + ") must not be negative; 0 means as fast as it goes");
+                    "--rate (" + written(rate) + ") must not be negative; use 0 for no limit");
         }
         if (concurrency < 1 || concurrency > MOST_PROCESSES) {
             throw new IllegalArgumentException("--concurrency (" + concurrency + ") must be between 1 and "
-                    + MOST_PROCESSES + "; 4n means four a node");
+                    + MOST_PROCESSES + "; 4n means four per node");
         }
         faultInterval.ifPresent(interval -> positive("--fault-interval", interval));
         positive("--time-limit", timeLimit);
@@ -103,7 +103,9 @@ public record RunConfiguration(
         commandLine = List.copyOf(commandLine);
     }
 
-    /** Throws an {@link IllegalArgumentException} of one line unless {@code --env}, {@code --hosts} and {@code --nodes} go together. */
+    /**
+     * Throws {@link IllegalArgumentException} if {@code --env}, {@code --hosts} and {@code --nodes} are inconsistent.
+     */
     public static void checkHosts(String environment, List<String> hosts, int nodes) {
         if (environment.equals("ssh") == hosts.isEmpty()) {
             throw new IllegalArgumentException(
@@ -113,7 +115,8 @@ public record RunConfiguration(
         }
         for (String host : hosts) {
             if (!HOST.matcher(host).matches()) {
-                throw new IllegalArgumentException("--hosts (" + host + ") is no name for ssh; write a,b,c or user@a");
+                throw new IllegalArgumentException(
+                        "--hosts (" + host + ") is not a valid SSH host; write a,b,c or user@a");
             }
         }
         if (hosts.stream().distinct().count() < hosts.size()) {
@@ -125,19 +128,19 @@ public record RunConfiguration(
         }
     }
 
-    /** Starts from the defaults. */
+    /** Returns a builder with the default options. */
     public static RunOptions builder() {
         return new RunOptions();
     }
 
-    /** The nodes that the run begins with, in order. */
+    /** Returns the initial members of the cluster, in order. */
     List<Node> members() {
         return IntStream.range(system.firstNode(), system.firstNode() + nodes)
                 .mapToObj(number -> new Node("n" + number))
                 .toList();
     }
 
-    /** Whether faults are chosen while the run goes on. */
+    /** Returns whether faults are targeted, that is, chosen during the run. */
     boolean aimed() {
         return plan.isEmpty() && faults.equals(Aiming.WORD);
     }
@@ -146,14 +149,14 @@ public record RunConfiguration(
         return environment.equals("docker");
     }
 
-    /** What the run says about its system. */
+    /** Returns the options for creating the system under test. */
     SystemOptions systemOptions(boolean versionsChange, Consumer<String> narrator) {
         return new SystemOptions(settings, program, workload, inContainers(), image, versionsChange, narrator);
     }
 
     /**
-     * Everything that is in force, by the name of its option, values as JSON has them, in a stable order. A plan replaces the options from which
-     * faults are drawn, so these are null then.
+     * Returns the effective options by name, as JSON values in a stable order. With a plan, the options that control
+     * fault generation are null.
      */
     public Map<String, @Nullable Object> toMap() {
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
@@ -191,7 +194,7 @@ public record RunConfiguration(
     private static void positive(String option, Duration duration) {
         if (duration.isNegative() || duration.isZero()) {
             throw new IllegalArgumentException(
-                    option + " (" + Durations.written(duration) + ") must be longer than nothing, such as 30s");
+                    option + " (" + Durations.written(duration) + ") must be positive, such as 30s");
         }
     }
 

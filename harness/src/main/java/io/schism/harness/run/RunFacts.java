@@ -17,14 +17,14 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What follows from the configuration of a run. */
+/** Derives the workload options, the system and the run metadata from a configuration. */
 final class RunFacts {
     private RunFacts() {}
 
     /**
-     * Options of the workload.
+     * Returns the options of the workload.
      *
-     * @throws IllegalArgumentException when one is out of its range
+     * @throws IllegalArgumentException if an option is out of range
      */
     static WorkloadOptions workload(RunConfiguration configuration, TestedSystem system) {
         WorkloadOptions.Builder builder = WorkloadOptions.builder()
@@ -42,12 +42,12 @@ final class RunFacts {
     }
 
     /**
-     * The system.
+     * Creates the system under test.
      *
-     * @param versionsChange whether a fault of the run changes the version of nodes
-     * @param narrator told in a line what takes long
-     * @throws IllegalArgumentException for a wrong setting, or when the system lacks what the workload needs
-     * @throws io.schism.harness.environment.EnvironmentException when its program or image is missing
+     * @param versionsChange whether a fault upgrades or downgrades nodes
+     * @param narrator receives progress messages about slow steps
+     * @throws IllegalArgumentException if a setting is invalid or the system lacks a capability that the workload needs
+     * @throws io.schism.harness.environment.EnvironmentException if the binary or image is missing
      */
     static TestedSystem system(
             RunConfiguration configuration, Workload workload, boolean versionsChange, Consumer<String> narrator) {
@@ -90,7 +90,7 @@ final class RunFacts {
         }
     }
 
-    /** What {@code run.json} says before the run begins. */
+    /** Returns the initial content of {@code run.json}. */
     static RunInfo of(RunConfiguration configuration, TestedSystem system, int concurrency) {
         Map<String, String> versions = new LinkedHashMap<>(system.description());
         versions.put("schism", Version.ofSchism());

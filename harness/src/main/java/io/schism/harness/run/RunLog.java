@@ -44,10 +44,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes everything about one run to its directory: history and faults as they happen, verdict and report at the end. Safe for several
- * threads.
- */
+/** Writes the run directory: the history and faults as they happen, the verdict and report at the end. Thread-safe. */
 final class RunLog implements Aiming.Seen, AutoCloseable {
     private final RunDirectory directory;
     private final RunInfo info;
@@ -98,12 +95,15 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         return recorder;
     }
 
-    /** Nanoseconds since the start of the run. */
+    /** Returns the nanoseconds since the start of the run. */
     long nanos() {
         return clock.nanos();
     }
 
-    /** Starts to poll the nodes for their state, and records their answers; null when the system does not offer {@link Replica}. */
+    /**
+     * Starts polling and recording the status of the nodes. Returns null if the system does not support
+     * {@link Replica}.
+     */
     @Nullable ReplicaWatch watch(TestedSystem system, Environment environment) {
         return system.abilities().contains(Replica.class)
                 ? ReplicaWatch.start(system, environment, clock::nanos, directory.replicasFile())
@@ -115,12 +115,15 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         roles = RoleWatch.start(system, environment, clock::nanos, directory.rolesFile());
     }
 
-    /** Adds a finding beside the verdict, in one sentence. */
+    /** Adds a one-sentence note to the verdict. */
     void note(String sentence) {
         notes.add(sentence);
     }
 
-    /** Runs {@code work}, which adds an empty node to the cluster again, and records that: the node may forget what it said before. */
+    /**
+     * Runs {@code work}, which re-adds a node with empty state, and records it so that checkers allow for the lost
+     * state.
+     */
     void readmit(Node node, Runnable work) {
         long id = nextId();
         readmitted(id, node, "begun");
@@ -193,7 +196,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         phase(event.planned().fault(), event.planned().id(), phase, event.name(), event.targets(), more);
     }
 
-    /** As {@link io.schism.checkers.history.FaultPeriod} reads it. */
+    /** Records a nemesis operation in the format that {@link io.schism.checkers.history.FaultPeriod} reads. */
     private void phase(
             String family, long id, String phase, String name, List<Node> targets, Map<String, Object> more) {
         Map<String, Object> value = new LinkedHashMap<>();
@@ -205,7 +208,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         recorder.recordNemesis(family, value);
     }
 
-    /** The writes that a power failure of all these nodes is sure to have lost, as a violation. */
+    /** Returns a violation if a power failure of all these nodes definitely lost acknowledged writes. */
     Optional<CheckResult> unsavedWrites(List<Node> nodes) {
         return unsaved.in(recorder.history(), nodes);
     }
@@ -224,7 +227,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         return recorder.history();
     }
 
-    /** Counts what the run was exposed to. Snapshots are counted only when the log is closed. */
+    /** Returns the coverage of the run. Snapshots are counted only after the log is closed. */
     Exposures exposures() {
         return new Exposures(info, directory.readFaults(), directory.readRoles(), directory.readSnapshots());
     }
@@ -264,7 +267,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
             directory.writeReport(Report.html(record, directory.path().toString()));
             Report.picture(record).ifPresent(directory::writePicture);
         } catch (RuntimeException | OutOfMemoryError | StackOverflowError e) {
-            // The page contains arbitrary answers of the system; an error in it must not lose the verdict.
+            // The page contains arbitrary responses of the system; an error in it must not lose the verdict.
             note("the report could not be written: " + Heap.exhaustion(e).orElseGet(e::toString));
             directory.writeVerdict(result, List.copyOf(notes), label);
             record = record(ended, result, history);

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The options of a run, each with its name, its default and its help: filled by the command line, or by the methods below. {@link #build}
- * checks them. Used by one thread.
+ * The options of a run with their defaults and help texts. Picocli or the setters fill them in, and {@link #build}
+ * validates them. Not thread-safe.
  */
 public final class RunOptions {
     @Option(
@@ -208,9 +208,9 @@ public final class RunOptions {
     private List<String> commandLine = List.of();
 
     /**
-     * The configuration.
+     * Builds the configuration.
      *
-     * @throws IllegalArgumentException for a value that is not allowed, in one line with the mend
+     * @throws IllegalArgumentException if a value is not allowed
      */
     public RunConfiguration build() {
         SystemType type = ownSystem == null ? Systems.named(system) : ownSystem;
@@ -246,7 +246,7 @@ public final class RunOptions {
                 commandLine);
     }
 
-    /** {@code 7}, or {@code 3n} for three a node. */
+    /** Parses a concurrency such as {@code 7}, or {@code 3n} for three per node. */
     private static int processes(String number, int nodes) {
         try {
             return number.endsWith("n")
@@ -258,7 +258,9 @@ public final class RunOptions {
         }
     }
 
-    /** Aimed faults are the default of some workloads, unless an option says how faults are to be drawn. */
+    /**
+     * Returns whether faults are targeted. Some workloads default to that unless an option configures random faults.
+     */
     private boolean aimed(Workload doing) {
         boolean drawn =
                 !profile.equals(Profile.NIGHTLY.word()) || !targets.isEmpty() || faultInterval != null || keepQuorum;
@@ -270,7 +272,7 @@ public final class RunOptions {
         return plan == null && (faults == null ? doing.usuallyAimed() && !drawn : faults.equals(Aiming.WORD));
     }
 
-    /** Defaults of this run and arguments become settings, so that whatever repeats the run repeats them, too. */
+    /** Merges run-specific defaults and node arguments into the settings, so that a replay uses them too. */
     private Map<String, String> allSettings(Map<String, String> defaults) {
         Map<String, String> all = new LinkedHashMap<>(settings);
         new TreeMap<>(defaults).forEach(all::putIfAbsent);
@@ -295,7 +297,7 @@ public final class RunOptions {
         return this;
     }
 
-    /** A system that is in no catalog. */
+    /** Selects a system that is not registered in the catalog. */
     public RunOptions system(SystemType type) {
         this.ownSystem = type;
         return this;
@@ -391,19 +393,19 @@ public final class RunOptions {
         return concurrency(Integer.toString(processes));
     }
 
-    /** {@code 7}, or {@code 3n} for three a node. */
+    /** Sets the concurrency, such as {@code 7}, or {@code 3n} for three per node. */
     public RunOptions concurrency(String processes) {
         this.concurrency = processes;
         return this;
     }
 
-    /** Program and arguments that repeat the run. */
+    /** Sets the command that reproduces the run. */
     public RunOptions commandLine(List<String> words) {
         this.commandLine = words;
         return this;
     }
 
-    /** Only those that ship with Schism, so that the help is the same everywhere. */
+    /** Lists only built-in systems, so that the help does not depend on plug-ins. */
     private static final class SystemNames implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {

@@ -5,10 +5,10 @@ import io.schism.results.RunRecord;
 import java.nio.file.Path;
 
 /**
- * What came of a run. Immutable.
+ * The outcome of a run. Immutable.
  *
- * @param directory where it is kept
- * @param result what the checkers said
- * @param record everything that is known about it
+ * @param directory the run directory
+ * @param result the combined result of the checkers
+ * @param record all recorded data of the run
  */
 public record RunOutcome(Path directory, CheckResult result, RunRecord record) {}

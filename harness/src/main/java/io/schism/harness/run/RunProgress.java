@@ -14,14 +14,14 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Where a run is: its phase, its operations so far, and the faults in force. Safe for several threads. */
+/** The live status of a run: its phase, operation counts and active faults. Thread-safe. */
 public final class RunProgress {
     private final Map<Integer, String> faults = new ConcurrentSkipListMap<>();
     private volatile Entered entered = new Entered(Phase.STARTING, System.nanoTime());
     private volatile @Nullable Engine engine;
     private volatile @Nullable Duration stoppedAfter;
 
-    /** The parts of a run, in their order. */
+    /** The phases of a run, in order. */
     public enum Phase {
         STARTING("starting"),
         RUNNING("running"),
@@ -46,17 +46,17 @@ public final class RunProgress {
         entered = new Entered(phase, System.nanoTime());
     }
 
-    /** Notes that somebody ends the run early. */
+    /** Records a request to stop the run early. */
     void stop() {
         stoppedAfter = inPhase();
     }
 
-    /** Whether somebody ended the run early. */
+    /** Returns whether the run was stopped early. */
     boolean stopped() {
         return stoppedAfter != null;
     }
 
-    /** How long the phase had lasted in which the run was stopped; nothing when it was not. */
+    /** Returns how far into its phase the run was stopped, or zero if it was not stopped. */
     Duration stoppedAfter() {
         return Objects.requireNonNullElse(stoppedAfter, Duration.ZERO);
     }
@@ -65,7 +65,7 @@ public final class RunProgress {
         engine = driving;
     }
 
-    /** Notes which faults begin and end, and passes every event on. */
+    /** Wraps a listener to track the active faults. */
     Consumer<FaultEvent> noting(Consumer<FaultEvent> listener) {
         return event -> {
             int id = event.planned().id();
@@ -78,22 +78,22 @@ public final class RunProgress {
         };
     }
 
-    /** The phase that the run is in. */
+    /** Returns the current phase. */
     public Phase phase() {
         return entered.phase;
     }
 
-    /** How long the run has been in its phase. */
+    /** Returns the time spent in the current phase. */
     public Duration inPhase() {
         return Duration.ofNanos(System.nanoTime() - entered.at);
     }
 
-    /** The faults in force, what they do and to whom, in the order of the plan. */
+    /** Returns the names of the active faults, in plan order. */
     public List<String> faults() {
         return List.copyOf(faults.values());
     }
 
-    /** The operations so far, once the workload has begun. */
+    /** Returns the operation counts, or empty before the workload starts. */
     public Optional<Progress> operations() {
         return Optional.ofNullable(engine).map(Engine::progress);
     }

@@ -20,12 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Gathers what was found about a run beside its history, and then judges the whole. Used by one thread. */
+/** Collects findings from outside the history and combines them with the checkers' results. Not thread-safe. */
 final class RunVerdict {
     private final List<CheckResult> findings = new ArrayList<>();
     private final List<Checker> checkers = new ArrayList<>();
 
-    /** Something went wrong with the run, so it cannot be valid. */
+    /** Records a problem that prevents a valid verdict. */
     void doubt(String what, String reason) {
         findings.add(CheckResult.unknown(what, reason));
     }
@@ -35,12 +35,12 @@ final class RunVerdict {
         findings.add(0, CheckResult.unknown("recovery", reason));
     }
 
-    /** A violation that the history alone does not show. */
+    /** Records a violation that the history alone does not show. */
     void found(CheckResult violation) {
         findings.add(violation);
     }
 
-    /** The cluster was lost, which explains whatever else went wrong. */
+    /** Records the loss of the environment. It comes first because it explains any other problem. */
     void lost(String why) {
         findings.add(0, CheckResult.unknown("environment", why));
     }
@@ -55,10 +55,10 @@ final class RunVerdict {
         findings.add(0, CheckResult.unknown("harness", reason));
     }
 
-    /** A phase of the clients has ended. One that was cut short leaves the run unknown. */
+    /** Records the end of a workload phase. A phase that ended early makes the verdict unknown. */
     void ended(PhaseEnd end, RunProgress progress, Duration timeLimit) {
         if (end.reason() == PhaseEnd.Reason.BROKEN) {
-            doubt("engine", end.problem().orElse("the workload broke off"));
+            doubt("engine", end.problem().orElse("the workload was aborted"));
         }
         if (end.reason() == PhaseEnd.Reason.STOPPED && progress.stopped()) {
             doubt(
@@ -71,23 +71,22 @@ final class RunVerdict {
         }
     }
 
-    /** The run broke off, so it cannot be valid; returns why, in words. */
+    /** Records that an exception aborted the run, which prevents a valid verdict, and returns the reason. */
     String brokeOff(Throwable failed) {
         StackTraceElement[] trace = failed.getStackTrace();
-        // An environment says in its message what to mend; anything else is a mistake of ours, to be found by its
-        // place.
+        // An EnvironmentException carries its own hint. Anything else is a harness bug, so include its location.
         String what = failed instanceof EnvironmentException
                 ? String.valueOf(failed.getMessage())
                 : failed + (trace.length == 0 ? "" : ", at " + trace[0]);
-        String why = "the run broke off: " + Heap.exhaustion(failed).orElse(what);
+        String why = "the run was aborted: " + Heap.exhaustion(failed).orElse(what);
         harnessFailed(why);
         return why;
     }
 
     /**
-     * What the nemesis did. One fault that was not undone may have spoilt what came later.
+     * Records the nemesis result. An unhealed fault makes the verdict unknown, because it may affect later operations.
      *
-     * @param missing what was asked for and did not happen, in words; then a run without violations is not what was asked for
+     * @param missing describes a requested fault that was not injected, which also makes the verdict unknown
      */
     void faults(NemesisSummary summary, Optional<String> missing) {
         Map<String, @Nullable Object> details = new LinkedHashMap<>();
@@ -110,12 +109,12 @@ final class RunVerdict {
         findings.add(CheckResult.of("nemesis", complete ? Verdict.VALID : Verdict.UNKNOWN, reason, details));
     }
 
-    /** A checker that this run has besides those of its workload. */
+    /** Adds a checker to those of the workload. */
     void add(Checker checker) {
         checkers.add(checker);
     }
 
-    /** Judges the history, together with all that was found. */
+    /** Checks the history and combines the results with the recorded findings. */
     CheckResult judge(List<Checker> ofWorkload, History history, Budget budget) {
         List<Checker> all = new ArrayList<>(ofWorkload);
         all.addAll(checkers);

@@ -34,9 +34,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One whole run, in call order. Call {@link #execute} once; {@link #stop} and {@link #progress} from any thread. */
+/**
+ * Executes one test run from setup to verdict. Call {@link #execute} once. {@link #stop} and {@link #progress} are
+ * thread-safe.
+ */
 public final class TestRun {
-    /** A client's own deadline tells more than the engine's, so the engine waits longer. */
+    /** The engine waits this much longer than the client, whose own timeout error is more informative. */
     private static final Duration CALL_GRACE = Duration.ofSeconds(2);
 
     private static final Duration FINAL_LIMIT = Duration.ofSeconds(30);
@@ -52,11 +55,11 @@ public final class TestRun {
     private volatile @Nullable Thread runner;
 
     /**
-     * Prepares a run; no node is started and nothing written yet, but an image may be pulled and is asked for its version.
+     * Prepares a run without starting nodes or writing files. It may pull an image and query its version.
      *
-     * @param narrator told in a line what begins and what takes long
-     * @throws IllegalArgumentException for a configuration that cannot be run, in one line with the mend
-     * @throws EnvironmentException when a program or an image that is needed is missing
+     * @param narrator receives one-line progress messages
+     * @throws IllegalArgumentException if the configuration is invalid
+     * @throws EnvironmentException if a required binary or image is missing
      */
     public TestRun(RunConfiguration configuration, Consumer<String> narrator) {
         this.narrator = narrator;
@@ -65,15 +68,16 @@ public final class TestRun {
         this.planning = new FaultPlanning(configuration);
         this.system = RunFacts.system(configuration, workload, planning.needs().contains(Control.VERSIONS), narrator);
         this.options = RunFacts.workload(configuration, system);
-        // Refuses now what it cannot do with these options.
+        // Fail early if the workload rejects these options.
         var unused = workload.generator(options).next(Context.of(options.concurrency(), options.seed()));
     }
 
     /**
-     * Runs it all and returns when everything is torn down again.
+     * Executes the run and returns after teardown and checking.
      *
-     * @throws IllegalArgumentException when a fault cannot be had here; nothing is left behind
-     * @throws EnvironmentException when the cluster could not be set up or was not ready; the nodes' logs stay in the run's directory
+     * @throws IllegalArgumentException if a fault is unavailable; the run directory is removed
+     * @throws EnvironmentException if the cluster cannot be set up or does not become ready; the node logs remain in
+     *     the run directory
      */
     public RunOutcome execute() {
         runner = Thread.currentThread();
@@ -109,7 +113,7 @@ public final class TestRun {
             }
         } catch (RuntimeException failed) {
             if (log == null) {
-                system.conclude(); // what it has recorded may tell why
+                system.conclude(); // its recordings may explain the failure
                 throw unbegun(failed, store, directory);
             }
             brokeOff(failed, log, verdict);
@@ -126,25 +130,31 @@ public final class TestRun {
         return judge(log, verdict);
     }
 
-    /** What to throw when nothing was recorded yet. A run with wrong options, or that the user stopped, leaves no directory. */
+    /**
+     * Returns the exception for a failure during setup. Removes the run directory after a usage error or a stop
+     * request.
+     */
     private RuntimeException unbegun(RuntimeException failed, RunStore store, RunDirectory directory) {
         if (progress.stopped() || failed instanceof IllegalArgumentException) {
             store.discard(directory);
         }
-        // Whatever failed in a run that was stopped, an interrupted call is the likeliest cause.
+        // After a stop request, the failure was most likely caused by the interrupt.
         return progress.stopped()
                 ? new EnvironmentException("stopped before the cluster was ready; there is nothing to check", failed)
                 : failed;
     }
 
-    /** What was recorded is judged whatever happens to the harness; it cannot be valid then. */
+    /** Records a harness failure. The history so far is still checked, but the verdict cannot be valid. */
     private void brokeOff(Throwable failed, RunLog log, RunVerdict verdict) {
         String why = verdict.brokeOff(failed);
         narrator.accept(why);
         log.note(why + "; what was recorded until then was checked");
     }
 
-    /** Ends the run early: it heals, checks what there is, and {@link #execute} returns. While the cluster is being set up, it gives up. */
+    /**
+     * Stops the run early. {@link #execute} then heals the faults and checks the history so far, or throws if the
+     * cluster is still starting.
+     */
     public void stop() {
         progress.stop();
         Engine running = engine;
@@ -163,7 +173,7 @@ public final class TestRun {
         }
     }
 
-    /** Where the run is; changes as it goes on. */
+    /** Returns the live status of the run. */
     public RunProgress progress() {
         return progress;
     }
@@ -221,7 +231,7 @@ public final class TestRun {
             long begun = System.nanoTime();
             verdict.ended(driving.run(Generators.timeLimit(FINAL_LIMIT, last)), progress, configuration.timeLimit());
             if (System.nanoTime() - begun > FINAL_LIMIT.toNanos()) {
-                log.note("the final reads did not come to their end within " + FINAL_LIMIT.toSeconds() + " s");
+                log.note("the final reads did not finish within " + FINAL_LIMIT.toSeconds() + " s");
             }
             if (replicas != null) {
                 replicas.conclude();
@@ -234,7 +244,7 @@ public final class TestRun {
         try {
             Readmission.await(controls, log, () -> Readiness.await(environment, system, configuration.readyTimeout()));
         } catch (RuntimeException e) {
-            // The end of a log may follow; the log itself is beside the run.
+            // Only the first line is used: the rest may be a log tail, and the full log is in the run directory.
             String message = environment.lost().orElse(String.valueOf(e.getMessage()));
             Optional<String> diagnosis = environment.lost().isPresent()
                     ? Optional.empty()
@@ -265,7 +275,7 @@ public final class TestRun {
         try {
             environment.close();
         } catch (RuntimeException e) {
-            // A failing teardown must not cost the verdict, but the user has to know.
+            // Report a teardown failure without losing the verdict.
             String sentence = "teardown failed: " + e.getMessage();
             narrator.accept(sentence);
             if (log != null) {

@@ -16,29 +16,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Proves writes lost where no read can, because the cluster did not come back after a power failure. Such a failure first holds up every sync. A write that
- * is sent and acknowledged after that is on no disk when all nodes die. Safe for several threads.
+ * Detects lost writes when the cluster does not recover from a power failure, so that no read can reveal them. The
+ * fault first blocks fsync on all nodes. A write that is invoked and acknowledged after that is on no disk when the
+ * nodes die. Thread-safe.
  */
 final class UnsavedWrites {
-    /** Only what always changes something. */
+    /** The operations that always modify state. */
     private static final Set<String> WRITES = Set.of("put", "write");
 
-    /** By fault. Its first proof comes before any node starts again. */
+    /** The losses by fault ID. A fault's first evidence is recorded before any node restarts. */
     private final ConcurrentMap<Integer, Loss> losses = new ConcurrentHashMap<>();
 
-    /** A node that was added keeps its power, and may have the write. */
+    /** A node added by a membership fault does not lose power and may still hold the write. */
     private volatile boolean othersMayHaveJoined;
 
     /**
-     * A power failure; times are nanoseconds since the start of the run.
+     * A power failure. Times are nanoseconds since the start of the run.
      *
-     * @param stalled no sync could end from then on
-     * @param dead the nodes were dead then
-     * @param nodes those that lost something, and so keep their data where the fault reaches it
+     * @param stalled the time from which no fsync could complete
+     * @param dead a time at which the nodes were dead
+     * @param nodes the nodes that lost bytes, which shows that their data is on the faulty disk
      */
     private record Loss(long stalled, long dead, List<Node> nodes) {}
 
-    /** Takes note of power failures. */
+    /** Records the event if it is evidence of a power failure or belongs to a membership fault. */
     void note(FaultEvent event) {
         if (event.planned().fault().equals("membership")) {
             othersMayHaveJoined = true;
@@ -54,9 +55,9 @@ final class UnsavedWrites {
     }
 
     /**
-     * The violation, if there is one.
+     * Returns the violation, if any.
      *
-     * @param nodes all that the cluster has
+     * @param nodes all nodes of the cluster
      */
     Optional<CheckResult> in(History history, List<Node> nodes) {
         Findings findings = new Findings("durability");
@@ -78,8 +79,9 @@ final class UnsavedWrites {
             if (sent.time() > loss.stalled() && answer.time() < loss.dead()) {
                 findings.add(
                         "unsynced-write",
-                        "a " + answer.f()
-                                + " was sent and acknowledged while no node could sync. Then the power of all nodes failed, so it is lost",
+                        "Unsynced write: " + answer.f() + " " + answer.origin()
+                                + " was invoked and acknowledged while fsync was blocked on all nodes,"
+                                + " and was lost in the power failure that followed",
                         List.of(sent, answer),
                         Map.of());
             }

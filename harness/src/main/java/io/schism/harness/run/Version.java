@@ -8,12 +8,12 @@ public final class Version {
 
     private Version() {}
 
-    /** The version of Schism, or {@code development} when it does not run from a jar. */
+    /** Returns the version of Schism, or {@code development} when not running from a jar. */
     public static String ofSchism() {
         return Objects.requireNonNullElse(Version.class.getPackage().getImplementationVersion(), UNBUILT);
     }
 
-    /** Operating system, architecture, number of processors and Java version. */
+    /** Returns the operating system, architecture, processor count and Java version. */
     static String ofMachine() {
         Runtime runtime = Runtime.getRuntime();
         return System.getProperty("os.name") + " " + System.getProperty("os.version") + " "

@@ -1,6 +1,6 @@
 /**
- * The whole of one run: {@link io.schism.harness.run.TestRun} tells it in call order, a {@link io.schism.harness.run.RunConfiguration} says what it
- * is to be.
+ * Executes test runs. {@link io.schism.harness.run.TestRun} performs the steps of a run in order, as configured by a
+ * {@link io.schism.harness.run.RunConfiguration}.
  */
 @NullMarked
 package io.schism.harness.run;

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A Chromium without a window, driven through its DevTools protocol. For one thread. */
+/** A headless Chromium driven through the DevTools protocol. Not thread-safe. */
 final class Browser implements AutoCloseable, WebSocket.Listener {
     private static final Duration PATIENCE = Duration.ofSeconds(120);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -62,7 +62,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         }
     }
 
-    /** Chromium writes its port into its profile, and lists its tabs there. */
+    /** Finds the first tab through the debugging port that Chromium writes to its profile directory. */
     private URI tab(HttpClient http) throws IOException, InterruptedException {
         Path port = profile.resolve("DevToolsActivePort");
         long end = System.nanoTime() + PATIENCE.toNanos();
@@ -126,14 +126,14 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         return answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
     }
 
-    /** What the console has complained about since it was last asked. */
+    /** Returns and clears the console errors. */
     List<String> complaints() {
         List<String> all = List.copyOf(complaints);
         complaints.clear();
         return all;
     }
 
-    /** The size of the window, in pixels, and whether the reader likes it dark. */
+    /** Sets the viewport width in pixels and the color scheme. */
     void look(int width, boolean dark) {
         call(
                 "Emulation.setDeviceMetricsOverride",
@@ -150,7 +150,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         settle();
     }
 
-    /** Waits until what the page has planned for its next frames is drawn. */
+    /** Waits for pending animation frames to render. */
     void settle() {
         ask(
                 "new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(() => done(1), 0))))");
@@ -166,7 +166,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
         }
     }
 
-    /** The value of an expression in the page. */
+    /** Evaluates a JavaScript expression in the page. */
     JsonNode ask(String expression) {
         JsonNode answer =
                 call("Runtime.evaluate", Map.of("expression", expression, "returnByValue", true, "awaitPromise", true));

@@ -30,17 +30,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A browser draws the cluster over time: n3 is cut off at 4 s, n1 leads from 5 s, and a client of n3 reads an old value at 7 s. */
+/**
+ * Renders the cluster diagram in a browser: n3 is partitioned at 4 s, n1 leads from 5 s, and n3 serves a stale read at
+ * 7 s.
+ */
 @Timeout(600)
 class ClusterDiagramTest {
     private static final long MILLI = 1_000_000;
     private static final List<String> NODES = List.of("n1", "n2", "n3");
 
-    /** How many attributes of the drawing are not numbers because a computation went wrong. */
+    /** Counts the diagram elements that contain NaN, Infinity or undefined. */
     private static final String BROKEN =
             "[...document.querySelectorAll('.cluster *')].filter(e => /NaN|Infinity|undefined/.test(e.outerHTML)).length";
 
-    /** Whether the whole bar of the wrong answer, and the beginning of its words, lie within the drawing. */
+    /** Checks that the bar and label of the violating call lie within the diagram. */
     private static final String WRONG_IN_VIEW = """
             (() => {
               const plot = document.querySelector('.cluster svg').getBoundingClientRect();

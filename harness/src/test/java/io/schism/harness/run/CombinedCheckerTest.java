@@ -16,13 +16,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What counts when a fault broke off after it had begun to destroy data. */
+/** Tests which violations count after a destructive fault was partially injected. */
 class CombinedCheckerTest {
     private static final List<CheckResult> NO_FINDINGS = List.of();
     private static final List<CheckResult> BROKE_OFF =
             List.of(CheckResult.unknown("nemesis", "restore a snapshot was only partially injected: the disk is full"));
 
-    /** The red gate: the write is lost, and nobody destroyed anything. */
+    /** The seeded bug: a write is lost although no fault destroyed data. */
     @Test
     void convictsASystemThatLosesAWrite() {
         assertThat(judge(List.of(), NO_FINDINGS).verdict()).isEqualTo(Verdict.INVALID);
@@ -42,7 +42,7 @@ class CombinedCheckerTest {
         assertThat(judge(List.of(halfDone(45)), BROKE_OFF).verdict()).isEqualTo(Verdict.INVALID);
     }
 
-    /** Other findings come from the whole run: two leaders in a term, say. */
+    /** Findings from outside the history, such as two leaders in one term, cover the whole run. */
     @Test
     void blamesNoSystemForWhatWasSeenBesideTheHistory() {
         List<CheckResult> findings = new ArrayList<>(BROKE_OFF);
@@ -64,7 +64,7 @@ class CombinedCheckerTest {
         return new Operation(4, 50, Operation.NEMESIS, Type.INFO, "harness", null, value, null);
     }
 
-    /** A value is written, acknowledged at 20, and gone at 40. */
+    /** Checks a history in which a write is acknowledged at time 20 and missing at time 40. */
     private static CheckResult judge(List<Operation> nemesis, List<CheckResult> findings) {
         List<Operation> operations = new ArrayList<>(List.of(
                 operation(0, 10, Type.INVOKE, "write", 7L),
@@ -80,7 +80,7 @@ class CombinedCheckerTest {
         return new Operation(index, time, 0, type, f, null, value, null);
     }
 
-    /** It is recorded when the fault breaks off, and says when it began. */
+    /** Returns the record of a partially injected fault that started at {@code since}. */
     private static Operation halfDone(long since) {
         Map<String, Object> value = Map.of("id", 1L, "phase", CombinedChecker.HALF_DONE, "since", since);
         return new Operation(4, 50, Operation.NEMESIS, Type.INFO, "restore", null, value, null);

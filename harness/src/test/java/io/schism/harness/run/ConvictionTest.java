@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The red gates of the whole: real clusters with a real setting that gives up linearizability are convicted, and the same without it pass.
- * One run may be lucky for the cluster, so a conviction may take a few; a pass must come every time.
+ * End-to-end seeded-bug tests: a real setting that breaks linearizability is detected, and the control run passes.
+ * Detection is probabilistic and may take several runs, but the control must pass every time.
  */
 @Timeout(900)
 class ConvictionTest {
@@ -25,7 +25,10 @@ class ConvictionTest {
     @TempDir
     Path runs;
 
-    /** Through the log: Ratis' own linearizable reads are not always ({@code ./schism bugs ratis-linearizable-reads}). */
+    /**
+     * Reads through the log, because Ratis's linearizable reads can be stale ({@code ./schism bugs
+     * ratis-linearizable-reads}).
+     */
     @Test
     void passesRaftWithReadsThroughTheLog() throws Exception {
         RunOutcome outcome = WholeRun.of(raft("logged").seed(1));
@@ -74,7 +77,10 @@ class ConvictionTest {
         throw new AssertionError(MOST_RUNS + " runs passed; one at least must not");
     }
 
-    /** A leader that hears nobody, and then is heard by nobody: chance alone catches it at too few old answers on a slow machine. */
+    /**
+     * Drops the leader's inbound traffic and then isolates it. Random faults cause too few stale reads on a slow
+     * machine.
+     */
     private RunOptions raft(String read) {
         return RunConfiguration.builder()
                 .system("ratis")

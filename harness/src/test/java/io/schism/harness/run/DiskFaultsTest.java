@@ -21,15 +21,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Whole runs on disks that are sick, lose power or are damaged: every fault proves its effect, the cluster recovers from each, nothing is left;
- * and the red gate of lost power, by the setting with which etcd acknowledges before it has synced.
+ * End-to-end runs with disk faults, power loss and file corruption. Each fault must be verified, the cluster must
+ * recover, and nothing may be left behind. The seeded bug for power loss is etcd with fsync disabled.
  */
 @Timeout(900)
 final class DiskFaultsTest {
     private static final int MOST_RUNS = 6;
     private static final String SICK = String.join(
             "\n",
-            // Those that end a node come last: while two start again, nobody writes, and nothing is proved.
+            // Faults that crash a node come last: while two nodes restart, no write succeeds and no fault can be
+            // verified.
             planned(4, "2000ms", "disk", "slow-fsync", ",'parameters':{'target':'leader'}"),
             planned(2, "5500ms", "disk", "hung"),
             planned(1, "9000ms", "disk", "read-only"),
@@ -118,7 +119,7 @@ final class DiskFaultsTest {
         assertThat(outcome.directory().resolve("data")).doesNotExist();
     }
 
-    /** The first run of {@link #provesEveryTroubleAndRecovers} is the same but for the setting, and passes. */
+    /** The control is the first case of {@link #provesEveryTroubleAndRecovers}, which differs only in this setting. */
     @Test
     void convictsEtcdThatDoesNotSync() throws Exception {
         Needs.etcd();

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * One run for each version of etcd that people use, with one fault of every family that this machine has. The operator's mistake is missing: that an old
- * snapshot is noticed on these versions too shows {@link RestoredSnapshotTest}.
+ * Runs each supported etcd version with one fault from every available family. The {@code restore} fault is excluded,
+ * because {@link RestoredSnapshotTest} covers it.
  */
 @Timeout(600)
 class EtcdVersionsTest {
@@ -49,7 +49,7 @@ class EtcdVersionsTest {
 
         RunOutcome outcome = run(version, other, plan, timeLimit);
         for (int made = 1; made < ATTEMPTS && (!unproven(outcome).isEmpty() || onlyLeasesEndedEarly(outcome)); made++) {
-            outcome = run(version, other, plan, timeLimit); // a busy machine may have no time for a fault
+            outcome = run(version, other, plan, timeLimit); // a busy machine may fail to verify a fault in time
         }
 
         CheckResult result = outcome.result();
@@ -75,7 +75,7 @@ class EtcdVersionsTest {
                 .execute();
     }
 
-    /** These versions really do that now and then after a change of leader: docs/found/etcd-leases-end-early.md. */
+    /** Matches a known etcd bug that occurs after leader changes: docs/found/etcd-leases-end-early.md. */
     private static boolean onlyLeasesEndedEarly(RunOutcome outcome) {
         List<CheckResult> broken = outcome.result().parts().stream()
                 .filter(part -> part.verdict() == Verdict.INVALID)
@@ -85,7 +85,7 @@ class EtcdVersionsTest {
                 && anomalies.keySet().equals(Set.of("lease-expired-early"));
     }
 
-    /** Faults that did not show an effect or were not undone. One that is left out beside another is no failure of etcd or ours. */
+    /** Returns the faults that were injected but not verified or not healed. Skipped faults do not count. */
     private static List<String> unproven(RunOutcome outcome) {
         return outcome.record().faults().stream()
                 .filter(fault -> fault.begun() != null && !fault.proven())
@@ -93,7 +93,7 @@ class EtcdVersionsTest {
                 .toList();
     }
 
-    /** A variant of each family that this machine can do, another one for each version. */
+    /** Picks one available variant per family, varying the choice by version. */
     private static List<String> faults(String version) {
         Set<String> possible = new Doctor(Optional.of(version))
                 .faults("local", "etcd").stream()

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whole runs of this machine's processes in control groups: every fault proves its effect, the cluster recovers from each, nothing is left. */
+/**
+ * End-to-end runs with cgroup faults. Each fault must be verified, the cluster must recover, and no cgroup may remain.
+ */
 @Timeout(300)
 final class LimitFaultsTest {
     /** The last two hit the same node at once. */

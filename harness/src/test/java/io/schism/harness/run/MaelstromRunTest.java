@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The examples of docs/examples, each right and with its mistake. */
+/** Runs the Maelstrom nodes in docs/examples and inline programs, with and without seeded bugs. */
 @Timeout(120)
 class MaelstromRunTest {
     private static final Path EXAMPLES =
@@ -166,7 +166,7 @@ class MaelstromRunTest {
         assertThat(late.result().reason()).contains("on n0", "offset");
     }
 
-    /** A node that answers whatever it is asked, but with its own mistake. */
+    /** Writes a node that acknowledges every request, with the given Python code inserted as a seeded bug. */
     private Path program(String mistake) throws IOException {
         Needs.program("python3", "python3");
         Path program = runs.resolve("node.py");
@@ -267,7 +267,7 @@ class MaelstromRunTest {
                 .hasMessageContaining("for another workload?");
     }
 
-    /** Programs and their right results, which lie beside the repository. */
+    /** Checks external sample programs against their expected verdicts, if they are present. */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "01-hub-n0, broadcast, 3, VALID, 3 final reads",

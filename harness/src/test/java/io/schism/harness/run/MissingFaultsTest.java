@@ -20,7 +20,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When a run is unknown because a fault that was asked for did not happen. */
+/** Tests when a requested fault that was never injected makes the verdict unknown. */
 class MissingFaultsTest {
     private static final Missed NOTHING_TO_DAMAGE =
             new Missed("corrupt-file", "corrupt-file:flip-snapshot", false, "there is no snapshot yet");
@@ -71,7 +71,7 @@ class MissingFaultsTest {
         return RunConfiguration.builder().system("ratis").timeLimit(Duration.ofSeconds(30));
     }
 
-    /** The verdict of a run without violations in which only faults of these families happened. */
+    /** Returns the result of a run without violations in which only these fault families were injected. */
     private static CheckResult judged(RunOptions run, Set<String> happened, Missed... missed) {
         NemesisSummary summary =
                 new NemesisSummary(3, 1, 1, 1, List.of(missed), happened, List.<Problem>of(), Map.of());

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A removal that took effect after whoever asked for it had given up: the cluster is made whole before it is judged. */
+/** Tests that a node whose removal took effect after the request timed out is re-added before the final checks. */
 @Timeout(600)
 class ReadmissionTest {
     private static final Duration START = Duration.ofMinutes(3);
@@ -81,7 +81,7 @@ class ReadmissionTest {
         assertThat(Files.exists(directory.path().resolve("data"))).isFalse();
     }
 
-    /** Asked until a majority knows a leader, which takes as long as the machine is busy. */
+    /** Polls the membership until a leader is elected, which can take long on a busy machine. */
     private static List<Node> members(MembershipControl membership) {
         return Polling.until(
                 found -> !found.isEmpty(),

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A browser opens reports from disk: they draw without a complaint, fit the window, and show the contradiction. */
+/** Opens reports in a browser and checks that they render without errors, fit the viewport and show the violation. */
 @Timeout(600)
 class ReportPageTest {
     private static final long MILLI = 1_000_000;
@@ -98,7 +98,7 @@ class ReportPageTest {
         }
     }
 
-    /** How many drawings do not have the beginning of the last emphasised call in view. */
+    /** Counts the charts in which the start of the last highlighted call is out of view. */
     private static final String HIDDEN = """
             [...document.querySelectorAll('.timeline .lanes')].filter(lanes => lanes.clientWidth > 0).filter(lanes => {
               const view = lanes.getBoundingClientRect();
@@ -113,7 +113,7 @@ class ReportPageTest {
     @Test
     void zoomsAllChartsTogether() throws IOException {
         open(staleRead(), 1280, false);
-        browser().ask("page.axis.set(page.axis.whole)"); // it may begin at the contradiction
+        browser().ask("page.axis.set(page.axis.whole)"); // the initial view may be zoomed to the violation
         browser().until("document.getElementById('zoom').hidden");
         String ticks =
                 "[...document.querySelectorAll('[data-chart]')].map(chart => [...chart.querySelectorAll('.tick')]"
@@ -153,7 +153,7 @@ class ReportPageTest {
                 .asInt();
     }
 
-    /** Ten seconds of writes, each read at once, but one read near the end returns an old value. */
+    /** Returns ten seconds of writes, each followed by a read, with one stale read near the end. */
     private Path staleRead() throws IOException {
         List<Operation> operations = new ArrayList<>();
         for (long i = 0; i < 200; i++) {
@@ -167,7 +167,7 @@ class ReportPageTest {
         return page("stale-read", "cas-register", operations);
     }
 
-    /** The second transaction misses what the first one appended before it began. */
+    /** Returns a run in which the second transaction misses an append that committed before it started. */
     private Path cycle() throws IOException {
         List<?> append = List.of(List.of("append", "x", 1L));
         List<?> asked = List.of(Arrays.asList("r", "x", null));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The lesson in split history: an old snapshot that is restored onto the whole cluster must be convicted. */
+/** Tests that restoring an old snapshot on the whole cluster is detected as a violation. */
 @Timeout(180)
 class RestoredSnapshotTest {
     @TempDir
@@ -28,7 +28,7 @@ class RestoredSnapshotTest {
         convicts(run("etcd", "restore"));
     }
 
-    /** From 3.6 on another program restores. */
+    /** Since etcd 3.6, a different tool restores snapshots. */
     @Test
     void convictsTheNewestEtcdPutBackToAnOldSnapshot() throws Exception {
         NeedsEtcd.version("3.7");
@@ -51,7 +51,7 @@ class RestoredSnapshotTest {
                 .containsPattern("restored all nodes from revision [\\d,]+ to a snapshot at revision [\\d,]+");
     }
 
-    /** The same run without it passes. */
+    /** The control run, which takes a snapshot but does not restore it. */
     @Test
     void passesEtcdWhoseSnapshotIsOnlyTaken() throws Exception {
         Needs.etcd();

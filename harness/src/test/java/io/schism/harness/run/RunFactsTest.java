@@ -25,7 +25,7 @@ class RunFactsTest {
         assertThat(RunFacts.of(named, new Published(), 1).configuration()).containsEntry("image", "mine:1");
     }
 
-    /** Chooses its image by itself; nothing of it ever runs. */
+    /** A stub system that selects its own image and is never started. */
     private static final class Published implements TestedSystem {
         @Override
         public String name() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The store workload on real clusters: what they promise passes, and what gives up linearizability is convicted. */
+/** Runs the store workload on real clusters: linearizable configurations pass, and weaker ones are detected. */
 @Timeout(600)
 class StoreRunTest {
     private static final int MOST_RUNS = 4;
@@ -39,7 +39,7 @@ class StoreRunTest {
         assertThat((Long) replay.details().get("responses")).isPositive();
     }
 
-    /** No fault is needed: one node after the other lags a little. */
+    /** No fault is needed, because the harness delays one node at a time. */
     @ParameterizedTest
     @CsvSource({"ratis, stale", "etcd, serializable"})
     void convictsNodesThatAnswerFromTheirOwnCopy(String system, String read) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of a run during which the harness itself fails; whoever is told what begins fails here. */
+/** Tests runs in which the harness itself fails. The failure is injected through the progress listener. */
 @Timeout(120)
 class TestRunTest {
     private static final IllegalArgumentException FAILURE = new IllegalArgumentException("a mistake of ours");
@@ -29,7 +29,7 @@ class TestRunTest {
         assertThat(outcome.result().parts())
                 .filteredOn(part -> part.checker().equals("harness"))
                 .singleElement()
-                .satisfies(part -> assertThat(part.reason()).contains("the run broke off", "a mistake of ours"));
+                .satisfies(part -> assertThat(part.reason()).contains("the run was aborted", "a mistake of ours"));
         assertThat(outcome.directory()).isDirectoryContaining("glob:**/verdict.json");
         assertThat(outcome.directory()).isDirectoryContaining("glob:**/history.jsonl");
     }
@@ -44,7 +44,7 @@ class TestRunTest {
                         empty -> assertThat(empty).isEmptyDirectory());
     }
 
-    /** An interrupted call may fail with anything. */
+    /** An interrupted call may throw any exception. */
     @Test
     void saysThatItWasStoppedWhateverFailedThen() {
         AtomicReference<TestRun> run = new AtomicReference<>();

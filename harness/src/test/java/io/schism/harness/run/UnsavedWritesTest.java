@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Syncs stall at 100, and the nodes are dead at 400. */
+/** In these tests, fsync blocks from time 100 and the nodes are dead at time 400. */
 class UnsavedWritesTest {
     private static final List<Node> NODES = List.of(new Node("n1"), new Node("n2"));
 
@@ -28,19 +28,20 @@ class UnsavedWritesTest {
     void convictsAWriteThatWasAcknowledgedWithoutAnySync() {
         powerFails(400, NODES, 7);
 
-        assertThat(judged("put", 150, 200, Type.OK).orElseThrow().reason()).contains("while no node could sync");
+        assertThat(judged("put", 150, 200, Type.OK).orElseThrow().reason())
+                .contains("while fsync was blocked on all nodes");
     }
 
     @ParameterizedTest
     @CsvSource({
         "put, 90, 200, OK", // it may have been synced in time
-        "put, 150, 450, OK", // a node that had started again may have done it
+        "put, 150, 450, OK", // a restarted node may have applied it
         "put, 150, 200, INFO",
         "delete, 150, 200, OK" // there may have been nothing to delete
     })
     void convictsNoWriteThatMayBeSafe(String f, long sent, long ended, Type outcome) {
         powerFails(400, NODES, 7);
-        powerFails(500, NODES, 7); // the proof is measured again
+        powerFails(500, NODES, 7); // the fault is verified a second time
 
         assertThat(judged(f, sent, ended, outcome)).isEmpty();
     }

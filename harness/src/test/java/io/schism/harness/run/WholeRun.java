@@ -10,15 +10,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Whole runs, as tests make them. */
+/** Executes end-to-end runs for tests. */
 final class WholeRun {
     private static final int MOST = 3;
 
     private WholeRun() {}
 
     /**
-     * Makes a run. On a busy machine it may end before every kind of operation has succeeded once, or before a node has come back: such a run has
-     * tested too little, says so itself, and is made again. What the nodes of an unknown run said last is printed, so that it can be understood.
+     * Executes a run, and retries if it tested too little. On a busy machine a run may end before every kind of
+     * operation has succeeded or before a node has recovered. Prints the node log tails of an unknown run.
      */
     static RunOutcome of(RunOptions configuration) {
         RunOutcome outcome = once(configuration);

@@ -5,7 +5,9 @@ import io.schism.workloads.client.Client;
 import io.schism.workloads.client.Stores;
 import org.jspecify.annotations.Nullable;
 
-/** One process and its client, which is opened for the first operation. Used by one worker at a time; any thread may {@link #leave} it. */
+/**
+ * A logical process and its lazily opened client. Used by one worker at a time, but any thread may call {@link #leave}.
+ */
 final class ClientProcess {
     final int thread;
     final int number;
@@ -20,7 +22,7 @@ final class ClientProcess {
         this.node = node;
     }
 
-    /** The client, or null when it was left meanwhile. */
+    /** Returns the client, opening it if necessary, or null if the process has been closed. */
     @Nullable Client client(Workload workload, Stores stores) {
         synchronized (this) {
             if (client != null || left) {

@@ -1,12 +1,12 @@
 package io.schism.harness.run.engine;
 
-/** The one monotonic clock of a run, shared by recorder, engine and nemesis. Safe for several threads. */
+/** The monotonic clock of a run, shared by the recorder, the engine and the nemesis. Thread-safe. */
 @FunctionalInterface
 public interface Clock {
-    /** Nanoseconds since the start of the run; never decreases. */
+    /** Returns the nanoseconds since the start of the run. Never decreases. */
     long nanos();
 
-    /** A clock that starts now. */
+    /** Returns a clock that starts now. */
     static Clock startingNow() {
         long origin = System.nanoTime();
         return () -> System.nanoTime() - origin;

@@ -5,8 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of calls that workers return to the engine. It never holds more calls than there are workers. Any thread may add, one thread at a
- * time polls, and only one thread waits.
+ * The queue of completed calls from the workers to the engine, bounded by the number of workers. Any thread may add,
+ * one thread at a time may poll, and only one thread may wait.
  */
 final class Completions {
     private final ConcurrentLinkedQueue<PendingCall> queue = new ConcurrentLinkedQueue<>();
@@ -14,12 +14,12 @@ final class Completions {
     private volatile @Nullable Thread sleeper;
     private volatile boolean woken;
 
-    /** Adds a call without waking anybody. */
+    /** Adds a call without waking the waiting thread. */
     void add(PendingCall call) {
         queue.add(call);
     }
 
-    /** Whether the queue is empty now. */
+    /** Returns whether the queue is empty. */
     boolean empty() {
         return queue.isEmpty();
     }
@@ -33,7 +33,7 @@ final class Completions {
         }
     }
 
-    /** The next call, or null when the queue is empty. */
+    /** Returns the next call, or null if the queue is empty. */
     @Nullable PendingCall poll() {
         return queue.poll();
     }

@@ -17,24 +17,26 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes client calls as a generator says and records what happens. Each open call has its own worker thread. Only the thread that holds the
- * turn asks the generator and appends to the history: a worker that has just finished a call, or the thread in {@link #run} when no worker
- * comes.
+ * Invokes a generator's operations on clients and records the history. Each pending call has its own worker thread.
+ * Only the holder of the engine's lock polls the generator and appends to the history. That is usually a worker that
+ * has just finished a call, and otherwise the thread in {@link #run}.
  *
- * <p>A run may have several phases (main part, final reads), with one call of {@link #run} for each; process numbers continue from one phase to
- * the next. {@link #stop} and {@link #progress} may be called from any thread, everything else from one.
+ * <p>A run may have several phases (workload, final reads), each with one call of {@link #run}. Process numbers
+ * continue across phases. Only {@link #stop} and {@link #progress} are thread-safe.
  *
- * <p>No call can block the engine. A call that has not returned at its limit is recorded as {@code info}; its client is closed on another
- * thread, its worker is interrupted and replaced, and a late result is ignored.
+ * <p>A call cannot block the engine. A call that times out is recorded as {@code info}: its client is closed on
+ * another thread, its worker is interrupted and replaced, and a late result is ignored.
  */
 public final class Engine implements AutoCloseable {
-    /** How long to wait before asking a generator again that has nothing to do yet, in nanoseconds; the same as in Jepsen. */
+    /** The polling interval for a pending generator, in nanoseconds. Jepsen uses the same value. */
     private static final long PENDING_NANOS = 1_000_000;
-    /** How often to look for overdue calls, in nanoseconds. */
+    /** The interval between checks for timed-out calls, in nanoseconds. */
     private static final long CHECK_NANOS = 5_000_000;
-    /** More abandoned calls than this that never returned end the phase, before they use up the threads of the machine. */
+    /**
+     * The phase ends if more abandoned calls than this are still blocked, before they exhaust the machine's threads.
+     */
     private static final int ABANDONED_LIMIT = 4_000;
-    /** How long closing the clients may take. */
+    /** The timeout for closing all clients. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
 
     private final Workload workload;
@@ -59,7 +61,7 @@ public final class Engine implements AutoCloseable {
     private boolean exhausted;
     /** Whether a phase is running, so that a worker may advance it. */
     private boolean driving;
-    /** When the thread in {@link #run} will wake up by itself. */
+    /** The time at which the thread in {@link #run} wakes up unless it is woken earlier. */
     private long awaitedUntil;
 
     private @Nullable String problem;
@@ -70,7 +72,7 @@ public final class Engine implements AutoCloseable {
     private final AtomicLong fail = new AtomicLong();
     private final AtomicLong info = new AtomicLong();
 
-    /** Opens no client yet. Uses the clock of the recorder. */
+    /** Creates an engine that uses the recorder's clock. Clients are opened lazily. */
     public Engine(Workload workload, Stores stores, EngineOptions options, Recorder recorder) {
         this.workload = workload;
         this.stores = stores;
@@ -88,8 +90,8 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Runs one phase until the generator is exhausted and every call has completed, or until {@link #stop}. An exception in the generator ends
-     * the phase; what was recorded until then stays.
+     * Runs one phase until the generator is exhausted and all calls have completed, or until {@link #stop}. An
+     * exception in the generator ends the phase but preserves the history.
      */
     public PhaseEnd run(Generator phase) {
         turn.lock();
@@ -113,7 +115,7 @@ public final class Engine implements AutoCloseable {
                 turn.unlock();
             }
         }
-        // A stop after the last operation has not cut the phase short.
+        // A stop request after the last operation does not count as an early end.
         context = context.at(clock.nanos());
         exhausted = exhausted || (problem == null && ask() instanceof Generator.Exhausted);
         drain();
@@ -125,9 +127,9 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Does everything that is due now.
+     * Processes completions and timeouts, and invokes the operations that are due.
      *
-     * @return nanoseconds until something is due again, unless a call completes earlier; -1 at the end of the phase
+     * @return the nanoseconds until the next step is due unless a call completes first, or -1 at the end of the phase
      */
     private long advance() {
         while (!exhausted && !stopped && problem == null) {
@@ -165,13 +167,14 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Called by a worker that has finished a call. It takes the turn if it is free, and so usually finds its own next call. Waking the thread
-     * in {@link #run} instead, which would then wake a worker, costs two context switches per operation on CPUs that the cluster needs.
+     * Advances the engine on a worker that has just finished a call, if the lock is free. The worker then usually takes
+     * the next call itself. Going through the thread in {@link #run} would cost two context switches per operation, on
+     * CPUs that the cluster needs.
      */
     private void help() {
         while (!completions.empty()) {
             if (!turn.tryLock()) {
-                // The holder of the turn looks again after releasing it.
+                // The lock holder checks the queue again after releasing the lock.
                 completions.wake();
                 return;
             }
@@ -190,15 +193,15 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Ends the current phase, or the next one if none is running: nothing more is invoked, and open calls get {@link
-     * EngineOptions#drainLimit} to complete.
+     * Ends the current phase, or the next one if none is running. No more operations are invoked, and pending calls
+     * have {@link EngineOptions#drainLimit} to complete.
      */
     public void stop() {
         stopped = true;
         completions.wake();
     }
 
-    /** The operations counted so far. */
+    /** Returns the current operation counts. */
     public Progress progress() {
         // Read completions before invocations; otherwise there could seem to be more completions than invocations.
         long oks = ok.get();
@@ -207,7 +210,7 @@ public final class Engine implements AutoCloseable {
         return new Progress(clock.nanos(), oks, fails, infos, invoked.get() - oks - fails - infos);
     }
 
-    /** Closes the clients and ends the workers, within a few seconds. Calls that hang stay on daemon threads. */
+    /** Closes the clients and stops the workers within a few seconds. Blocked calls remain on daemon threads. */
     @Override
     public void close() {
         for (ClientProcess process : processes) {
@@ -223,7 +226,7 @@ public final class Engine implements AutoCloseable {
         completions.await(nanos, workers::serveAll);
     }
 
-    /** Takes completions before anything else is invoked; otherwise calls would seem concurrent that were not. */
+    /** Records completions before any new invocation. Otherwise sequential calls would appear concurrent. */
     private boolean takeCompletions() {
         PendingCall call = completions.poll();
         if (call == null) {
@@ -273,7 +276,7 @@ public final class Engine implements AutoCloseable {
         notifyGenerator(completion);
     }
 
-    /** Frees the threads whose rest is over. */
+    /** Frees the threads whose backoff has expired. */
     private void endRests() {
         for (Rest rest = resting.peek(); rest != null && rest.until <= context.time(); rest = resting.peek()) {
             resting.remove();
@@ -286,7 +289,7 @@ public final class Engine implements AutoCloseable {
         Operation planned = emit.operation();
         long wait = planned.time() - context.time();
         if (wait > 0) {
-            // Ask the generator again later: completions until then may change its answer.
+            // Poll the generator again later, because completions in the meantime may change its next operation.
             return Math.min(wait, resting.isEmpty() ? CHECK_NANOS : PENDING_NANOS);
         }
         int thread = planned.process() < 0 ? -1 : context.threadOf(planned.process());
@@ -314,9 +317,9 @@ public final class Engine implements AutoCloseable {
     }
 
     /**
-     * Gives up on overdue calls.
+     * Abandons the calls that have timed out.
      *
-     * @param earlier a limit for all calls, if it comes before their own; 0 for none
+     * @param earlier a deadline for all calls that applies if it precedes their own; 0 for none
      */
     private void abandonOverdue(long earlier) {
         long now = context.time();
@@ -359,7 +362,7 @@ public final class Engine implements AutoCloseable {
         }
     }
 
-    /** An exception in a generator must not lose the history. */
+    /** Polls the generator. An exception ends the phase instead of losing the history. */
     private Generator.Next ask() {
         try {
             return generator.next(context);
@@ -390,6 +393,6 @@ public final class Engine implements AutoCloseable {
         counter.lazySet(counter.getPlain() + 1);
     }
 
-    /** A thread that invokes nothing until some time. All rests are equally long, so they end in the order in which they began. */
+    /** A thread that is backing off. All backoffs have the same length, so they expire in FIFO order. */
     private record Rest(int thread, long until) {}
 }

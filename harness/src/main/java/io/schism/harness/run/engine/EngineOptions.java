@@ -5,13 +5,13 @@ import java.time.Duration;
 /**
  * Options of an {@link Engine}. Immutable.
  *
- * @param concurrency how many processes there are at a time
- * @param seed seed of the choice of processes and of everything random in the generators
- * @param callLimit a client call that has not returned after this time is recorded as {@code info}; must be longer than the client's own
- *     deadline, whose error says more
- * @param drainLimit how long open calls may still take after {@link Engine#stop}
- * @param rest how long a process pauses after its node refused a call. A dead node refuses at once, so without a pause its processes would
- *     use up most of the rate, and of the processor that the node needs to start again
+ * @param concurrency the number of concurrent processes
+ * @param seed the seed for process selection and for the generators
+ * @param callLimit the timeout after which a call is recorded as {@code info}; must exceed the client's own timeout,
+ *     whose error is more informative
+ * @param drainLimit how long pending calls may take after {@link Engine#stop}
+ * @param rest the backoff of a process after its node refused a call; a dead node refuses immediately, so without it
+ *     those processes would use most of the rate and the CPU that the node needs to restart
  */
 public record EngineOptions(int concurrency, long seed, Duration callLimit, Duration drainLimit, Duration rest) {
     public EngineOptions {
@@ -29,18 +29,18 @@ public record EngineOptions(int concurrency, long seed, Duration callLimit, Dura
         }
     }
 
-    /** A call limit of 10 s, a drain limit of 2 s, and a rest of 200 ms. */
+    /** Returns options with a call timeout of 10 s, a drain timeout of 2 s and a backoff of 200 ms. */
     public static EngineOptions of(int concurrency, long seed) {
         return new EngineOptions(
                 concurrency, seed, Duration.ofSeconds(10), Duration.ofSeconds(2), Duration.ofMillis(200));
     }
 
-    /** The same with another call limit. */
+    /** Returns a copy with the given call timeout. */
     public EngineOptions withCallLimit(Duration limit) {
         return new EngineOptions(concurrency, seed, limit, drainLimit, rest);
     }
 
-    /** The same with another drain limit. */
+    /** Returns a copy with the given drain timeout. */
     public EngineOptions withDrainLimit(Duration limit) {
         return new EngineOptions(concurrency, seed, callLimit, limit, rest);
     }

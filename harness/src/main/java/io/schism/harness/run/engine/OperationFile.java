@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Writes {@code history.jsonl}. Every batch has reached the operating system when {@link #append} returns. Used by one thread. */
+/**
+ * Writes {@code history.jsonl}. Each batch has reached the operating system when {@link #append} returns. Not
+ * thread-safe.
+ */
 final class OperationFile implements Closeable {
     private final JsonFactory json = new JsonFactory();
     private final OutputStream file;
@@ -29,7 +32,7 @@ final class OperationFile implements Closeable {
         return new OperationFile(Files.newOutputStream(path));
     }
 
-    /** The last operation that could not be written as it was, in words, or null. */
+    /** Returns a message about the last operation that could not be serialized, or null. */
     @Nullable String problem() {
         return problem;
     }
@@ -80,7 +83,7 @@ final class OperationFile implements Closeable {
         file.close();
     }
 
-    /** Gives access to its array, to avoid a copy. */
+    /** A buffer that exposes its array to avoid a copy. */
     private static final class Bytes extends ByteArrayOutputStream {
         Bytes() {
             super(1 << 16);

@@ -1,8 +1,8 @@
 package io.schism.harness.run.engine;
 
 /**
- * How often a thread spins before it parks. Adapts to the last wait: a busy engine passes calls on without a system call, and an idle one
- * leaves the CPUs to the cluster under test. Used by one thread.
+ * An adaptive limit on how long a thread spins before it parks. A busy engine hands off calls without a system call,
+ * and an idle one leaves the CPUs to the cluster under test. Not thread-safe.
  */
 final class Patience {
     private static final int MOST = 2_000;
@@ -12,17 +12,17 @@ final class Patience {
 
     private int looks;
 
-    /** How often to spin this time. */
+    /** Returns the number of spins for the next wait. */
     int looks() {
         return looks;
     }
 
-    /** Spinning was enough. */
+    /** Raises the limit after spinning succeeded. */
     void found() {
         looks = Math.min(MOST, Math.max(LEAST, looks * 2));
     }
 
-    /** The thread had to sleep, for this long. */
+    /** Adjusts the limit after the thread parked for the given time. */
     void slept(long nanos) {
         if (nanos < SHORT_SLEEP) {
             found();

@@ -3,13 +3,13 @@ package io.schism.harness.run.engine;
 import java.util.Optional;
 
 /**
- * Why a phase ended.
+ * The result of a phase.
  *
- * @param reason why
- * @param problem one sentence when the phase broke off
+ * @param reason why the phase ended
+ * @param problem the error message if the phase was aborted
  */
 public record PhaseEnd(Reason reason, Optional<String> problem) {
-    /** What can end a phase. */
+    /** The ways in which a phase can end. */
     public enum Reason {
         /** The generator had no more operations. */
         EXHAUSTED,

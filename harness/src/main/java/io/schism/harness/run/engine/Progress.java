@@ -3,19 +3,19 @@ package io.schism.harness.run.engine;
 /**
  * The reads and writes of a run so far; bookkeeping such as watch polls is not counted. Immutable.
  *
- * @param nanos when this was, in nanoseconds since the start of the run
+ * @param nanos the time of this snapshot, in nanoseconds since the start of the run
  * @param ok operations that took effect
- * @param fail operations that did not
+ * @param fail operations that definitely did not take effect
  * @param info operations of unknown outcome
  * @param open operations that were invoked and not completed
  */
 public record Progress(long nanos, long ok, long fail, long info, long open) {
-    /** Completed operations, whatever their outcome. */
+    /** Returns the number of completed operations, whatever their outcome. */
     public long completed() {
         return ok + fail + info;
     }
 
-    /** Completed operations per second since an earlier progress; 0 when no time passed. */
+    /** Returns the completed operations per second since an earlier snapshot, or 0 if no time has passed. */
     public double rateSince(Progress earlier) {
         long passed = nanos - earlier.nanos;
         return passed <= 0 ? 0 : (completed() - earlier.completed()) * 1e9 / passed;

@@ -13,14 +13,17 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the history. Gives every operation its index and time and keeps it in memory for the checkers. A writer thread passes it to the
- * operating system within 50 ms, so killing this process loses at most the last 100 ms. Recording waits when the disk is too slow. When the
- * disk fails, the history continues in memory and {@link #problem} says so. Safe for several threads.
+ * Records the history, assigning each operation its index and time and keeping it in memory for the checkers.
+ * Thread-safe.
+ *
+ * <p>A writer thread hands operations to the operating system within 50 ms, so killing this process loses at most the
+ * last 100 ms. Recording blocks if the disk is too slow. If the disk fails, the history continues in memory and
+ * {@link #problem} reports the error.
  */
 public final class Recorder implements AutoCloseable {
-    /** How many operations may wait to be written; writing as many takes well below 100 ms. */
+    /** The maximum number of unwritten operations. Writing this many takes well below 100 ms. */
     private static final int BACKLOG_LIMIT = 32_768;
-    /** As soon as this many operations wait, they are written. */
+    /** The number of unwritten operations that triggers an immediate write. */
     private static final int BATCH = 4_096;
     /** How long to wait for a full batch, in milliseconds. */
     private static final long LINGER_MILLIS = 20;
@@ -46,9 +49,9 @@ public final class Recorder implements AutoCloseable {
     }
 
     /**
-     * Begins a history file.
+     * Creates a history file.
      *
-     * @throws IOException when it cannot be created
+     * @throws IOException if the file cannot be created
      */
     public static Recorder open(Path path, Clock clock) throws IOException {
         return open(path, clock, process -> "");
@@ -66,7 +69,7 @@ public final class Recorder implements AutoCloseable {
         return recorder;
     }
 
-    /** The clock of the operations' times. */
+    /** Returns the clock that timestamps the operations. */
     Clock clock() {
         return clock;
     }
@@ -101,7 +104,7 @@ public final class Recorder implements AutoCloseable {
                 awaitRoom();
             }
             if (closed) {
-                throw new IllegalStateException("the history is closed; " + f + " comes too late");
+                throw new IllegalStateException("the history is closed; cannot record " + f);
             }
             String node = nodeOf.apply(process);
             Operation operation = new Operation(
@@ -124,26 +127,26 @@ public final class Recorder implements AutoCloseable {
         }
     }
 
-    /** Records an event of the nemesis: {@code f} is the fault, {@code value} its id, phase, name and targets. */
+    /** Records a nemesis event: {@code f} is the fault, and {@code value} holds its ID, phase, name and targets. */
     public Operation recordNemesis(String f, @Nullable Object value) {
         return record(Operation.NEMESIS, Operation.Type.INFO, f, null, value, null);
     }
 
-    /** Everything recorded so far. */
+    /** Returns the history recorded so far. */
     public History history() {
         synchronized (lock) {
             return History.of(operations);
         }
     }
 
-    /** What went wrong with the file, if anything. The history in memory is complete in any case. */
+    /** Returns the error in writing the file, if any. The in-memory history is always complete. */
     public Optional<String> problem() {
         synchronized (lock) {
             return Optional.ofNullable(problem);
         }
     }
 
-    /** Writes the rest and ends. Calling it again does nothing. */
+    /** Flushes the remaining operations and stops the writer. Idempotent. */
     @Override
     public void close() {
         synchronized (lock) {

@@ -72,7 +72,7 @@ final class Worker implements Runnable {
                 completions.wake();
                 return;
             }
-            // Count as looking before the engine sees the completion; otherwise it would wake another worker for the
+            // Register as polling before the engine sees the completion. Otherwise it would wake another worker for the
             // call that this one is about to take.
             workers.look();
             completions.add(call);
@@ -85,7 +85,7 @@ final class Worker implements Runnable {
         call.worker = this;
     }
 
-    /** Whether this thread was retired during the call. */
+    /** Clears the current call and returns whether this worker was retired during it. */
     private synchronized boolean end() {
         current = null;
         return retired;
@@ -122,7 +122,7 @@ final class Worker implements Runnable {
         patience.slept(System.nanoTime() - start);
     }
 
-    /** Catches everything, even errors of the JVM: a client must not end the run. */
+    /** Performs a call. Catches every throwable, because a client must not end the run. */
     private Outcome perform(PendingCall call) {
         Client client;
         try {

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that make client calls, one for each open call, so that no call waits for another. The first free worker takes a call. Waking a
- * worker costs more than a short call, so the engine wakes one only when those that are awake are not enough. The first group of methods is
- * for the engine, the second for the workers.
+ * The worker pool. It has one thread per pending call, so calls never wait for each other. Waking a worker costs more
+ * than a short call, so the engine wakes one only if too few are awake. The engine calls the first group of methods and
+ * the workers call the second.
  */
 final class Workers {
     private final Workload workload;
@@ -23,7 +23,7 @@ final class Workers {
 
     private final ConcurrentLinkedQueue<PendingCall> calls = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queued = new AtomicInteger();
-    /** How many workers are awake and will look for a call before they sleep. */
+    /** The number of awake workers that will poll for a call before they park. */
     private final AtomicInteger looking = new AtomicInteger();
 
     private final ConcurrentLinkedDeque<Worker> asleep = new ConcurrentLinkedDeque<>();
@@ -32,7 +32,9 @@ final class Workers {
     private int stuck;
     private volatile boolean closed;
 
-    /** @param helping what a worker runs after each call */
+    /**
+     * @param helping the callback that a worker runs after each call
+     */
     Workers(Workload workload, Stores stores, Completions completions, int concurrency, Runnable helping) {
         this.workload = workload;
         this.stores = stores;
@@ -41,7 +43,7 @@ final class Workers {
         this.helping = helping;
     }
 
-    /** Queues a call. It may wait for a worker that is about to finish another; {@link #serveAll} makes sure that it does not wait long. */
+    /** Queues a call. It may wait for a worker that is about to finish; {@link #serveAll} bounds that wait. */
     void dispatch(PendingCall call) {
         calls.add(call);
         if (queued.incrementAndGet() > looking.get() + 1) {
@@ -63,13 +65,13 @@ final class Workers {
         }
     }
 
-    /** The engine gave up on a call: its worker no longer counts. */
+    /** Removes the worker of an abandoned call from the pool size. */
     synchronized void abandon() {
         staff--;
         stuck++;
     }
 
-    /** A call returned after the engine had given up on it. */
+    /** Records that an abandoned call has returned. */
     synchronized void cameBack(PendingCall call) {
         stuck--;
         if (!call.workerEnded) {
@@ -77,7 +79,7 @@ final class Workers {
         }
     }
 
-    /** How many calls were given up and have not returned. */
+    /** Returns the number of abandoned calls that have not returned. */
     synchronized int stuck() {
         return stuck;
     }
@@ -115,12 +117,12 @@ final class Workers {
 
     // ---- For the workers
 
-    /** A worker has finished a call. */
+    /** Runs the callback after a worker has finished a call. */
     void help() {
         helping.run();
     }
 
-    /** The next call, or null when none waits. A worker that gets one no longer counts as looking. */
+    /** Returns the next call, or null if there is none. A worker that gets a call no longer counts as polling. */
     @Nullable PendingCall poll() {
         PendingCall call = calls.poll();
         if (call != null) {
@@ -130,12 +132,12 @@ final class Workers {
         return call;
     }
 
-    /** Counts this worker as looking for a call. */
+    /** Registers the calling worker as polling. */
     void look() {
         looking.incrementAndGet();
     }
 
-    /** This worker ends while it counts as looking. */
+    /** Deregisters a polling worker that is exiting. */
     void leave() {
         looking.decrementAndGet();
     }

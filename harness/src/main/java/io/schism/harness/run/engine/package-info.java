@@ -1,6 +1,7 @@
 /**
- * Runs a workload: an {@link io.schism.harness.run.engine.Engine} asks a generator for operations, lets workers make the calls and records what
- * happens with a {@link io.schism.harness.run.engine.Recorder}, all on one {@link io.schism.harness.run.engine.Clock}.
+ * Runs a workload. The {@link io.schism.harness.run.engine.Engine} takes operations from a generator, invokes them on
+ * worker threads and passes them to a {@link io.schism.harness.run.engine.Recorder}. All share one
+ * {@link io.schism.harness.run.engine.Clock}.
  */
 @NullMarked
 package io.schism.harness.run.engine;

@@ -36,9 +36,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Asks every node how it stands, once a second while the run goes on, and thoroughly when it is over. Each node has a connection of its own; all
- * are asked at once, with a deadline. A digest makes etcd read all its keys, so it is taken every few seconds only. Answers and missing answers
- * are written to a file at once. One for each run; not thread-safe.
+ * Polls the status of every node once per second and compares the replicas at the end of the run. Nodes are polled in
+ * parallel, each over its own connection and with a timeout. State hashes are taken only every few seconds, because
+ * etcd reads all keys to compute one. Responses and failures are written to a file immediately. Not thread-safe.
  */
 public final class ReplicaWatch implements AutoCloseable {
     private static final Duration DEADLINE = Duration.ofMillis(700);
@@ -63,10 +63,10 @@ public final class ReplicaWatch implements AutoCloseable {
     }
 
     /**
-     * Begins to ask.
+     * Starts polling.
      *
-     * @param nanos nanoseconds since the start of the run
-     * @param file where the answers are kept
+     * @param nanos supplies the nanoseconds since the start of the run
+     * @param file the file that stores the responses
      */
     public static ReplicaWatch start(TestedSystem system, Environment environment, LongSupplier nanos, Path file) {
         ReplicaWatch watch = new ReplicaWatch(system, environment, nanos, new JsonLines(file));
@@ -75,8 +75,9 @@ public final class ReplicaWatch implements AutoCloseable {
     }
 
     /**
-     * Ends the sampling, waits until every node has come as far as the furthest was, and asks each for its copy there. Does not wait for a
-     * node that skipped a change, as it will never get there. To be called when all faults are healed and no client writes any more.
+     * Stops polling, waits for all nodes to reach the highest revision, and fetches their state hashes at that
+     * revision. Does not wait for a node that skipped a change, because it will never catch up. Call this after all
+     * faults are healed and writes have stopped.
      */
     public void conclude() {
         stopSampling();
@@ -94,7 +95,7 @@ public final class ReplicaWatch implements AutoCloseable {
         }
     }
 
-    /** What judges the answers so far. */
+    /** Returns a checker for the observations so far. */
     public Checker checker() {
         synchronized (observations) {
             return new ReplicaConsistency(observations);
@@ -119,7 +120,7 @@ public final class ReplicaWatch implements AutoCloseable {
         }
     }
 
-    /** How the nodes stand; those that do not answer are left out. */
+    /** Returns the status of each node that responds. */
     private Map<Node, Standing> round(boolean atRest) {
         return NodePoll.ask(nodes, node -> watch(node).standing(atRest));
     }
@@ -133,7 +134,7 @@ public final class ReplicaWatch implements AutoCloseable {
                 && standings.values().stream().allMatch(standing -> standing.position() >= position);
     }
 
-    /** Whether two nodes applied the same log entries and are at different positions. */
+    /** Checks whether two nodes have the same applied index but different revisions. */
     private boolean oneSkipped() {
         Collection<Place> places =
                 NodePoll.ask(nodes, node -> watch(node).place()).values();
@@ -141,13 +142,14 @@ public final class ReplicaWatch implements AutoCloseable {
                 > places.stream().map(Place::appliedIndex).distinct().count();
     }
 
-    /** Asks for the copies at this position; true when all gave one and they can be compared. */
+    /** Fetches the state hashes at a revision. Returns true if every node returned one and they are comparable. */
     private boolean compared(long position, Map<Node, Standing> standings) {
         Map<Node, Long> bases = NodePoll.ask(nodes, node -> {
             Standing standing = standings.get(node);
             if (standing != null && standing.position() < position) {
                 watch(node)
-                        .noCopy("it has come to position " + standing.position() + " only, another was at " + position);
+                        .noCopy("the node reached only revision " + standing.position() + ", while another reached "
+                                + position);
                 return Optional.empty();
             }
             return watch(node).copy(position, true);
@@ -164,7 +166,7 @@ public final class ReplicaWatch implements AutoCloseable {
         synchronized (observations) {
             observations.add(observation);
         }
-        log.append(observation); // if the disk is full, the node counts as silent; the history is on the same disk
+        log.append(observation); // on a full disk this throws, and the node counts as unresponsive
     }
 
     private void stopSampling() {
@@ -176,7 +178,7 @@ public final class ReplicaWatch implements AutoCloseable {
         }
     }
 
-    /** Ends the sampling and closes the connections and the file. */
+    /** Stops polling and closes the connections and the file. */
     @Override
     public void close() {
         stopSampling();
@@ -184,13 +186,13 @@ public final class ReplicaWatch implements AutoCloseable {
         try {
             log.close();
         } catch (UncheckedIOException e) {
-            return; // every line was handed over when it was written
+            return; // every line was flushed when it was written
         }
     }
 
-    /** Asks one node and writes down what it says. For one thread at a time. */
+    /** Polls one node and records its responses. Not thread-safe. */
     static final class NodeWatch implements AutoCloseable {
-        /** How often to ask when more is applied than committed: a single answer may mix two moments. */
+        /** The attempts while the applied index exceeds the commit index, since a status response is not atomic. */
         private static final int ANSWERS_IN_A_ROW = 3;
 
         private final Node node;
@@ -203,12 +205,12 @@ public final class ReplicaWatch implements AutoCloseable {
             this.node = node;
             this.session = session;
             this.replica = session.ability(Replica.class)
-                    .orElseThrow(() -> new IllegalArgumentException("the system shows nothing of its replicas"));
+                    .orElseThrow(() -> new IllegalArgumentException("the system does not expose replica status"));
             this.nanos = nanos;
             this.notes = notes;
         }
 
-        /** How it stands; empty when it does not answer. */
+        /** Returns the node's status, or empty if it does not respond. */
         Optional<Standing> standing(boolean atRest) {
             long asked = nanos.getAsLong();
             try {
@@ -228,7 +230,7 @@ public final class ReplicaWatch implements AutoCloseable {
             }
         }
 
-        /** Asks for the digest at this position; returns its base, or nothing when there is none. */
+        /** Records the state hash at a revision and returns its base revision, or empty if there is no hash. */
         Optional<Long> copy(long position, boolean atRest) {
             long asked = nanos.getAsLong();
             try {
@@ -239,14 +241,14 @@ public final class ReplicaWatch implements AutoCloseable {
                             new Copy(node.name(), occasion(asked, atRest), copy.position(), copy.base(), copy.value()));
                     return Optional.of(copy.base());
                 }
-                silence(Question.COPY, asked, atRest, "it has no digest of position " + position);
+                silence(Question.COPY, asked, atRest, "the node has no state hash for revision " + position);
             } catch (StoreException silent) {
                 silence(Question.COPY, asked, atRest, String.valueOf(silent.getMessage()));
             }
             return Optional.empty();
         }
 
-        /** Asks where its copy is after which log entry; empty when it cannot tell. */
+        /** Returns the node's applied index with the matching revision, or empty if unavailable. */
         Optional<Place> place() {
             long asked = nanos.getAsLong();
             try {
@@ -255,11 +257,11 @@ public final class ReplicaWatch implements AutoCloseable {
                         node.name(), occasion(asked, true), found.appliedIndex(), found.position())));
                 return place;
             } catch (StoreException silent) {
-                return Optional.empty(); // the other questions record that it is silent
+                return Optional.empty(); // the other requests record that the node is unresponsive
             }
         }
 
-        /** Notes that no digest can be had. */
+        /** Records that no state hash is available. */
         void noCopy(String why) {
             silence(Question.COPY, nanos.getAsLong(), true, why);
         }

@@ -32,9 +32,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads in the nodes' logs when they change their role or term, and how many snapshots they install, while the run goes on. That costs the nodes
- * nothing. A change is stamped with the time that the node wrote beside it, unless that lies outside the two looks between which the line appeared: then the node's clock is wrong, and
- * the look is taken. One for each run.
+ * Tails the node logs for role and term changes and for snapshot installations, which puts no load on the nodes. A
+ * change gets the timestamp of its log line, clamped to the interval between the two polls in which the line appeared,
+ * because the node's clock may be skewed.
  */
 public final class RoleWatch implements AutoCloseable {
     private static final long BETWEEN_LOOKS_MS = 25;
@@ -46,7 +46,7 @@ public final class RoleWatch implements AutoCloseable {
     private final LongSupplier nanos;
     private final RoleLog roles;
     private final List<Tail> tails = new ArrayList<>();
-    /** By node: how many it has installed. */
+    /** The number of installed snapshots, by node. */
     private final Map<String, Long> snapshots = new ConcurrentSkipListMap<>();
 
     private final AtomicLong highestTerm = new AtomicLong();
@@ -77,10 +77,10 @@ public final class RoleWatch implements AutoCloseable {
     }
 
     /**
-     * Begins to read.
+     * Starts tailing the logs.
      *
-     * @param nanos nanoseconds since the start of the run
-     * @param file where the changes are kept
+     * @param nanos supplies the nanoseconds since the start of the run
+     * @param file the file that stores the role changes
      */
     public static RoleWatch start(TestedSystem system, Environment environment, LongSupplier nanos, Path file) {
         RoleWatch watch = new RoleWatch(system, environment, nanos, RoleLog.create(file));
@@ -106,13 +106,13 @@ public final class RoleWatch implements AutoCloseable {
         tails.forEach(tail -> tail.look(now, wall));
     }
 
-    /** The highest term that a log names by now; 0 if none does. */
+    /** Returns the highest term logged so far, or 0 if there is none. */
     public long highestTerm() {
         look();
         return highestTerm.get();
     }
 
-    /** Reads what is left, then closes the files. Calling it again does nothing. */
+    /** Reads the remaining lines and closes the files. Idempotent. */
     @Override
     public void close() {
         if (over.getCount() == 0) {
@@ -129,7 +129,7 @@ public final class RoleWatch implements AutoCloseable {
         roles.close();
     }
 
-    /** The time that a log line begins with, as nanoseconds since the epoch, or -1. */
+    /** Returns the timestamp of a log line in nanoseconds since the epoch, or -1. */
     static long stamp(String line) {
         Matcher stamp = STAMP.matcher(line);
         if (!stamp.find()) {
@@ -146,7 +146,7 @@ public final class RoleWatch implements AutoCloseable {
         }
     }
 
-    /** The log of one node as far as it was read. */
+    /** Reads the log of one node incrementally. */
     static final class Tail {
         private final Path path;
         private final Function<String, Optional<RoleTaken>> parser;
@@ -162,7 +162,7 @@ public final class RoleWatch implements AutoCloseable {
         }
 
         /**
-         * Reads what was written since the last look.
+         * Reads what was written since the last poll.
          *
          * @param now nanoseconds since the start of the run
          * @param wall the same moment, in nanoseconds since the epoch
@@ -173,14 +173,14 @@ public final class RoleWatch implements AutoCloseable {
                 channel = log;
                 ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MOST_BYTES, log.size() - log.position()));
                 if (bytes.capacity() > 0 && log.read(bytes) > 0) {
-                    // Role changes are in ASCII, so a character torn in two does no harm.
+                    // Role changes are logged in ASCII, so a multi-byte character split across reads is harmless.
                     torn.append(new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8));
                     int end = torn.lastIndexOf("\n") + 1;
                     torn.substring(0, end).lines().forEach(line -> read(line, wall - now, now));
                     torn.delete(0, end);
                 }
             } catch (IOException gone) {
-                return; // the report does without
+                return; // the report can omit these role changes
             }
             looked = now;
         }

@@ -109,7 +109,7 @@ class EngineTest {
         });
         // When
         Run run = drive(workload, options(5), Generators.limit(1_000, Generators.repeat(random -> READ)));
-        // Then the first has not made nearly all calls, as it would without its rest
+        // Then the backoff has kept the first process from making nearly all calls
         assertThat(run.progress.ok()).isGreaterThan(500);
     }
 

@@ -118,7 +118,10 @@ class RecorderTest {
         assertThat(lost).isLessThanOrEqualTo(LOSS);
     }
 
-    /** Nanoseconds between the last operation in the file and the last one that the killed recorder reported. */
+    /**
+     * Returns the nanoseconds between the last operation in the file and the last one that the killed recorder
+     * reported.
+     */
     private static long lostWhenKilled(Path file) throws IOException, InterruptedException {
         Process victim = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -135,7 +138,8 @@ class RecorderTest {
                 last = line;
                 lines++;
                 if (lines == 500) {
-                    // Through its handle, because Process.destroyForcibly closes the pipe and loses the last output.
+                    // Kill through the handle, because Process.destroyForcibly closes the pipe and loses the last
+                    // output.
                     victim.toHandle().destroyForcibly();
                 }
             }

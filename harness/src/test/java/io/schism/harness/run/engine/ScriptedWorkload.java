@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
-/** A workload whose client does what a test says, and whose store is nothing. */
+/** A workload with a scripted client and no backing store. */
 final class ScriptedWorkload implements Workload {
     final AtomicInteger opened = new AtomicInteger();
     final AtomicInteger closed = new AtomicInteger();

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The red gate on real nodes: bytes of one node's copy are changed on its disk while it is dead. No client need ever read them; the nodes' own
- * digests convict.
+ * Seeded-bug tests on real nodes: one replica's files are modified while the node is down. The state hashes must reveal
+ * the divergence even if no client reads the data.
  */
 @Timeout(600)
 class DamagedCopyTest {
@@ -77,7 +77,7 @@ class DamagedCopyTest {
             Path database = data().resolve("member/snap/db");
             Await.until("etcd has committed its batch", () -> holdsTheValue(database));
             nodes.processes().kill(DAMAGED);
-            // It may have been the leader, and etcd loses what it forwards to a dead one.
+            // The killed node may have been the leader, and etcd drops requests that it forwards to a dead leader.
             Await.until("the others have a leader", () -> reads(etcd, nodes));
             write(etcd, nodes, "key", "a change that one node will skip");
             skipUntil(applied(etcd, nodes), database);
@@ -127,7 +127,7 @@ class DamagedCopyTest {
         }
     }
 
-    /** Makes etcd believe that its database holds all entries up to this one: it will not apply them when it is started. */
+    /** Sets etcd's consistent index, so that it skips the entries up to that index on restart. */
     private static void skipUntil(long index, Path database) throws IOException {
         byte[] name = "consistent_index".getBytes(StandardCharsets.US_ASCII);
         ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(database));
@@ -160,7 +160,7 @@ class DamagedCopyTest {
         }
     }
 
-    /** Watches, concludes, and judges what the file holds. */
+    /** Polls the replicas, runs the final comparison and checks the recorded observations. */
     private CheckResult judge(TestedSystem system, LocalEnvironment nodes, String name) throws IOException {
         Readiness.await(nodes, system, START);
         Path file = directory.resolve(name + ".jsonl");
@@ -186,7 +186,7 @@ class DamagedCopyTest {
         return text(file).contains(WRITTEN);
     }
 
-    /** As many bytes as before. */
+    /** Keeps the length of the file unchanged. */
     private static void damage(Path file) throws IOException {
         String text = text(file);
         assertThat(text).contains(WRITTEN);

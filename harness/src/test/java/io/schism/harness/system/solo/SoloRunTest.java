@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A system that no other package knows is run, broken and judged as the others are. */
+/** Tests that a system unknown to the other packages can be run, subjected to faults and checked. */
 @Timeout(180)
 class SoloRunTest {
     @TempDir
