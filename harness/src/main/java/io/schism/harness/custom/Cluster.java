@@ -72,7 +72,10 @@ public interface Cluster {
         throw new UnsupportedOperationException("cut");
     }
 
-    /** Restores the link from one node to another after a {@link #cut}. If this method throws, it is retried for up to a minute. */
+    /**
+     * Restores the link from one node to another after a {@link #cut}. If this method throws, it is retried for up to a
+     * minute.
+     */
     default void heal(String from, String to) throws Exception {
         mend(from, to);
     }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <tr><td></td><td>{@code read} key</td><td>all numbers of the set, in any order</td></tr>
  * <tr><td>{@code counter}</td><td>{@code add} key, number</td><td>ignored</td></tr>
  * <tr><td></td><td>{@code read} key</td><td>the sum; 0 when nothing was added</td></tr>
- * <tr><td>{@code append}, {@code wr}</td><td>{@code txn} list of {@code [f, key, number]}, where f is {@code r}, {@code append} or {@code w}</td>
+ * <tr><td>{@code append}, {@code wr}</td><td>{@code txn} list of {@code [f, key, number]},
+ *     where f is {@code r}, {@code append} or {@code w}</td>
  * <td>one element per micro-operation: a list of numbers for a read (for {@code wr}, a number or null);
  * elements for writes are ignored</td></tr>
  * <tr><td>{@code unique-ids}</td><td>{@code generate}</td><td>the identifier</td></tr>

@@ -80,7 +80,8 @@ final class CustomFaults {
     }
 
     /**
-     * Checks that the cluster overrides none of the fault methods of {@link Cluster}, which are never called for processes.
+     * Checks that the cluster overrides none of the fault methods of {@link Cluster}, which are
+     * never called for processes.
      *
      * @throws IllegalArgumentException if it does
      */

@@ -41,7 +41,7 @@ final class CustomNodes implements Environment, ProcessControl {
     private final Map<Node, State> wanted = new ConcurrentHashMap<>();
     /** The start count of each node, which substitutes for a PID. */
     private final Map<Node, Long> starts = new ConcurrentHashMap<>();
-    /** Why the last restart of a node failed; absent once one has succeeded. */
+    /** The error of each node's last failed restart; removed after a successful restart. */
     private final Map<Node, String> restartErrors = new ConcurrentHashMap<>();
 
     /** Uses daemon threads, because a call to a paused node may block forever. */

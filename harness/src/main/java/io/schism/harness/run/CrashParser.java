@@ -31,7 +31,7 @@ final class CrashParser {
     /** Rust before 1.73 and C++ without an exception object print a single line. */
     private static final Pattern SINGLE_LINE = Pattern.compile("thread '.*' panicked at |terminate called without ");
 
-    /** What handlers of last resort write through a logger, after a prefix: Ratis, Kafka, Go's HTTP server, Kubernetes. */
+    /** Phrases that uncaught-exception handlers log after a prefix: Ratis, Kafka, Go's HTTP server, Kubernetes. */
     private static final List<String> LOGGED =
             List.of("threw an uncaught exception", "Uncaught exception", "http: panic serving", "Observed a panic");
 

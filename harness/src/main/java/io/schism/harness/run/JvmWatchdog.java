@@ -11,7 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops a run whose own JVM is in trouble: the heap is nearly full, or a thread has died of an {@link Error}. The run can
+ * Stops a run whose own JVM is in trouble: the heap is nearly full, or a thread has died of an
+ * {@link Error}. The run can
  * then still heal its faults, remove its nodes and check what it has recorded. Thread-safe.
  */
 final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {

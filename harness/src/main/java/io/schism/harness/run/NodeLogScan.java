@@ -117,7 +117,10 @@ final class NodeLogScan {
         failure.count++;
     }
 
-    /** Passes on each line with its number. Truncates long lines, so that a log without line breaks cannot fill the heap. */
+    /**
+     * Passes on each line with its number. Truncates long lines, so that a log without line breaks cannot fill the
+     * heap.
+     */
     private static void forEachLine(Reader reader, ObjLongConsumer<String> action) throws IOException {
         char[] buffer = new char[8_192];
         StringBuilder line = new StringBuilder();

@@ -50,7 +50,9 @@ final class RunVerdict {
         findings.add(0, CheckResult.unknown("harness", failure.message() + "; later operations were not checked"));
     }
 
-    /** Records that the harness could not finish the run. This comes first, because it explains other unknown results. */
+    /**
+     * Records that the harness could not finish the run. This comes first, because it explains other unknown results.
+     */
     void harnessFailed(String reason) {
         findings.add(0, CheckResult.unknown("harness", reason));
     }

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keeps the schema of {@code verdict.json} in step with the code. Tests that run clusters validate their own output. */
+/**
+ * Keeps the schema of {@code verdict.json} in step with the code. Tests that run clusters validate their own output.
+ */
 class VerdictSchemaTest {
     private static final String PAGE = "reference/run-directory.md";
 

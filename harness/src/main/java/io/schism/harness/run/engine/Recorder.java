@@ -25,9 +25,9 @@ public final class Recorder implements AutoCloseable {
     private static final int BACKLOG_LIMIT = 32_768;
     /** The number of unwritten operations that triggers an immediate write. */
     private static final int BATCH = 4_096;
-    /** How long to wait for a full batch, in milliseconds. */
+    /** The maximum wait for a full batch, in milliseconds. */
     private static final long LINGER_MILLIS = 20;
-    /** How long closing waits for the disk, in milliseconds. */
+    /** The timeout for the final flush, in milliseconds. */
     private static final long CLOSE_MILLIS = 10_000;
 
     private final Clock clock;
@@ -203,7 +203,9 @@ public final class Recorder implements AutoCloseable {
         }
     }
 
-    /** Ignores interrupts, because an operation that happened must be recorded; restores the interrupt flag afterwards. */
+    /**
+     * Ignores interrupts, because an operation that happened must be recorded; restores the interrupt flag afterwards.
+     */
     private void awaitRoom() {
         boolean interrupted = false;
         while (operations.size() - written >= BACKLOG_LIMIT && problem == null && !closed) {

@@ -51,7 +51,10 @@ final class Workers {
         }
     }
 
-    /** Wakes a worker for each waiting call that no awake worker will take. Called when there is nothing more to dispatch. */
+    /**
+     * Wakes a worker for each waiting call that no awake worker will take. Called when there is nothing more to
+     * dispatch.
+     */
     void serve() {
         for (int missing = queued.get() - looking.get(); missing > 0; missing--) {
             wakeOne();

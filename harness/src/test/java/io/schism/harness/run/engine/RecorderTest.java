@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class RecorderTest {
-    /** How much of the history a kill may lose, in nanoseconds. */
+    /** The maximum span of history that a kill may lose, in nanoseconds. */
     private static final long LOSS = 100_000_000;
 
     @TempDir
