@@ -82,7 +82,7 @@ public final class Availability implements Checker {
     @Override
     public CheckResult check(History history, Budget budget) {
         if (history.operations().stream().anyMatch(operation -> operation.time() < 0)) {
-            return CheckResult.unknown(NAME, "the history has operations without a time");
+            return CheckResult.unknown(NAME, "some operations have no timestamp");
         }
         Served served = Served.read(
                 history, process -> nodes.isEmpty() ? null : nodes.get(process % concurrency % nodes.size()));

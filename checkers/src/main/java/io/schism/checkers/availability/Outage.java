@@ -25,7 +25,7 @@ record Outage(FaultPeriod fault, long downtime, long recovery) {
         return new Outage(fault, downtime, recovered ? recovery : NEVER);
     }
 
-    /** Measures the outage that the given successes show. */
+    /** Measures the outage from the times of successful operations. */
     static Outage of(FaultPeriod fault, Moments successes, Served served) {
         long downtime = successes.longestGapTouching(Interval.of(fault), served.run(), served.idle());
         long next = fault.healed() ? successes.next(fault.to()) : NEVER;

@@ -160,7 +160,7 @@ record Served(
          */
         long longestGapTouching(Interval interval, Interval run, List<Interval> idle) {
             if (interval.from() > run.to() || interval.to() < run.from()) {
-                return 0; // the clients had ended, or not begun
+                return 0; // No client was running during the interval.
             }
             int first = firstAt(interval.from());
             long begin = first == 0 ? run.from() : times[first - 1];

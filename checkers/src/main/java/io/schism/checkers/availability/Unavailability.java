@@ -17,9 +17,9 @@ import java.util.Optional;
  * <p>A failed precondition is a response. A serializable read is ignored, because it needs no quorum.
  *
  * @param responses when operations of this kind were served
- * @param run from the first to the last event of a read or write
- * @param idle pauses of at least a second that do not count: either no read or write was open, or none of this kind
- *     was open while the cluster served the other kind
+ * @param run the interval from the first to the last event of a read or write
+ * @param idle the excluded pauses of at least one second, in which either no read or write was pending, or none of
+ *     this kind was pending while the cluster served the other kind
  */
 record Unavailability(OperationKind kind, Moments responses, Interval run, List<Interval> idle) {
     /** Measures one kind of operation; empty if the history has no such operation. */

@@ -73,7 +73,7 @@ abstract class EdnCharacters {
                 name,
                 line,
                 column(),
-                "not EDN: " + why
+                "invalid EDN: " + why
                         + (operationLine == 0
                                 ? ""
                                 : "; the malformed operation begins at line " + operationLine + ", column "

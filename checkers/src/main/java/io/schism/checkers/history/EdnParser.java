@@ -117,7 +117,7 @@ final class EdnParser extends EdnCharacters {
     /** Reads the next value, which must exist. */
     @Nullable Object value() throws IOException {
         if (++depth > DEEPEST) {
-            throw broken("more than " + DEEPEST + " brackets are open; one is probably not closed");
+            throw broken("nesting is deeper than " + DEEPEST + " levels; a closing bracket is probably missing");
         }
         int first = peek();
         Object value =
@@ -152,7 +152,7 @@ final class EdnParser extends EdnCharacters {
             case '{' -> {
                 return set();
             }
-            case '"', '(', '^', '\'' -> { // a regular expression, a function, metadata, a variable
+            case '"', '(', '^', '\'' -> { // regex, anonymous function, metadata or var quote
                 position += second == '\'' ? 1 : 0;
                 return value();
             }
@@ -191,8 +191,8 @@ final class EdnParser extends EdnCharacters {
 
     private String printed(String text) {
         if (LOST.matcher(text).matches()) {
-            complain("it was printed as " + MalformedHistoryException.shown(text)
-                    + " instead of its content, which is lost");
+            complain("the value was printed as the object reference " + MalformedHistoryException.shown(text)
+                    + "; record its contents instead");
         }
         return text;
     }
@@ -228,7 +228,7 @@ final class EdnParser extends EdnCharacters {
             throw broken("unexpected end of input, expected '" + end + "'");
         }
         if (next == ']' || next == ')' || next == '}') {
-            throw broken("'" + (char) next + "' stands where '" + end + "' is expected");
+            throw broken("expected '" + end + "' but found '" + (char) next + "'");
         }
         return false;
     }
@@ -251,7 +251,7 @@ final class EdnParser extends EdnCharacters {
             }
             Object value = valueOf(key);
             if (map.containsKey(key)) {
-                complain("the map has the key " + MalformedHistoryException.shown(key) + " twice; keep one of them");
+                complain("duplicate map key " + MalformedHistoryException.shown(key) + "; remove one of the entries");
             }
             map.put(key, value);
         }
@@ -267,7 +267,7 @@ final class EdnParser extends EdnCharacters {
     /** Reads the value of the given map key. */
     @Nullable Object valueOf(String key) throws IOException {
         if (peek() == '}') {
-            throw broken("the map has the key " + MalformedHistoryException.shown(key) + " without a value; add one");
+            throw broken("map key " + MalformedHistoryException.shown(key) + " has no value; add one");
         }
         return value();
     }

@@ -46,7 +46,7 @@ final class EdnSource implements OperationSource {
                     name,
                     line,
                     column,
-                    "an operation is expected, a map such as {:process 0, :type :invoke, :f :read, :value nil}");
+                    "expected an operation map such as {:process 0, :type :invoke, :f :read, :value nil}");
         }
         parser.beginOperation();
         parser.take();
@@ -83,7 +83,8 @@ final class EdnSource implements OperationSource {
                     name,
                     line,
                     column,
-                    "the operations end without " + end + "; add it, or check whether the file is truncated");
+                    "the list of operations has no closing " + end
+                            + "; add it, or check whether the file is truncated");
         }
         if (first != end) {
             return false;

@@ -28,7 +28,7 @@ final class FixedList extends AbstractList<@Nullable Object> implements RandomAc
     }
 
     @Override
-    @SuppressWarnings("NullAway") // the array may hold null, which the signature of Collection cannot say
+    @SuppressWarnings("NullAway") // the array may hold null, which Collection's signature cannot express
     public Object[] toArray() {
         return Arrays.copyOf(elements, elements.length, Object[].class);
     }

@@ -19,11 +19,11 @@ enum Format {
 
     private static final int PEEK = 4096;
 
-    private static final String MEND = "; give a history, such as history.edn or history.txt of the same run";
+    private static final String MEND = "; pass a history file, such as the run's history.edn or history.txt";
 
     /** The magic bytes, as ISO 8859-1, of file types that users mistake for histories. */
     private static final Map<String, String> OTHERS = Map.of(
-            "JEPSEN", "Jepsen's binary record of a test",
+            "JEPSEN", "a binary Jepsen test file",
             "PK\\3\\4", "a zip archive",
             "(\\u00b5/\\u00fd", "compressed with zstd",
             "\\u00fd7zXZ", "compressed with xz",

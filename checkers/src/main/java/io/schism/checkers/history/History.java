@@ -93,10 +93,10 @@ public final class History {
             if (operation.type() == Operation.Type.INVOKE) {
                 Integer before = open.put(operation.process(), i);
                 if (before != null && before != NONE) {
-                    throw new MalformedHistoryException("operation " + operation.index() + ": process "
-                            + operation.process() + " invokes " + operation.f() + " while its operation "
-                            + operations[before].index()
-                            + " is still open; a process has one open operation at a time");
+                    throw new MalformedHistoryException(
+                            "operation " + operation.index() + ": process " + operation.process() + " invokes "
+                                    + operation.f() + " while its operation " + operations[before].index()
+                                    + " is still pending; a process may have only one pending operation");
                 }
                 continue;
             }
@@ -104,16 +104,17 @@ public final class History {
             if (invocation == null || invocation == NONE) {
                 throw new MalformedHistoryException("operation " + operation.index() + ": process "
                         + operation.process() + " completes " + operation.f()
-                        + " which it did not invoke; every completion needs an invocation before it");
+                        + " without invoking it; every completion needs a preceding invocation");
             }
             Operation begun = operations[invocation];
             if (operation.key() == null && begun.key() != null) {
                 operations[i] = operation.withKeyAndValue(begun.key(), operation.value());
             } else if (!operation.f().equals(begun.f())
                     || (begun.key() != null && !begun.key().equals(operation.key()))) {
-                throw new MalformedHistoryException("operation " + operation.index() + ": process "
-                        + operation.process() + " completes " + operation.f() + " of key " + operation.key()
-                        + ", but its open operation " + begun.index() + " is " + begun.f() + " of key " + begun.key());
+                throw new MalformedHistoryException(
+                        "operation " + operation.index() + ": process " + operation.process() + " completes "
+                                + operation.f() + " on key " + operation.key() + ", but its pending operation "
+                                + begun.index() + " is " + begun.f() + " on key " + begun.key());
             }
             pairs[invocation] = i;
             pairs[i] = invocation;

@@ -43,7 +43,7 @@ public final class HistoryReader {
     /**
      * Reads a file with the default options.
      *
-     * @throws MalformedHistoryException when a line cannot be read, or no client could have recorded it
+     * @throws MalformedHistoryException if a line cannot be parsed or the operations cannot be paired
      */
     public static History read(Path file) throws IOException {
         return read(file, HistoryOptions.ofDefaults()).history();
@@ -52,7 +52,7 @@ public final class HistoryReader {
     /**
      * Reads a file that holds one run.
      *
-     * @throws MalformedHistoryException when a line cannot be read, no client could have recorded it, or the file holds
+     * @throws MalformedHistoryException if a line cannot be parsed, the operations cannot be paired, or the file holds
      *     several runs
      */
     public static RecordedHistory read(Path file, HistoryOptions options) throws IOException {
@@ -60,7 +60,7 @@ public final class HistoryReader {
     }
 
     /**
-     * Reads a stream that holds one run to its end, and leaves it open.
+     * Reads a stream that holds one run. Consumes the stream but does not close it.
      *
      * @param name the name of the stream in messages; its extension helps to detect the format
      * @throws MalformedHistoryException as {@link #read(Path, HistoryOptions)} does
@@ -79,7 +79,7 @@ public final class HistoryReader {
     /**
      * Reads the runs in a file: at least one, and more if it is a log of several tests or a concatenation of histories.
      *
-     * @throws MalformedHistoryException when a line cannot be read, or no client could have recorded it
+     * @throws MalformedHistoryException if a line cannot be parsed or the operations cannot be paired
      */
     public static List<RecordedHistory> readRuns(Path file, HistoryOptions options) throws IOException {
         String name = file.toString();
@@ -87,7 +87,7 @@ public final class HistoryReader {
         if (operations.isPresent()) {
             return recorded(name, Runs.split(operations.get(), false), new Processes(), null, options);
         }
-        // The stream of a channel fails on a pipe, such as <(zcat history.edn.gz), because it tries to seek.
+        // Files.newInputStream seeks, which fails on a pipe such as <(zcat history.edn.gz).
         try (InputStream in = Files.isRegularFile(file) ? Files.newInputStream(file) : new FileInputStream(name)) {
             return readRuns(in, name, options);
         }
@@ -105,10 +105,10 @@ public final class HistoryReader {
     }
 
     /**
-     * Reads the runs in a stream to its end, and leaves it open.
+     * Reads all runs in a stream. Consumes the stream but does not close it.
      *
      * @param name the name of the stream in messages; its extension helps to detect the format
-     * @throws MalformedHistoryException when a line cannot be read, or no client could have recorded it
+     * @throws MalformedHistoryException if a line cannot be parsed or the operations cannot be paired
      */
     public static List<RecordedHistory> readRuns(InputStream in, String name, HistoryOptions options)
             throws IOException {
@@ -263,7 +263,7 @@ public final class HistoryReader {
         /** Describes the torn last line that was dropped, if any. Valid once {@link #next} has returned null. */
         Optional<String> dropped();
 
-        /** Adds what the format implies and what was assumed; complete once {@link #next} returned null. */
+        /** Records the format's implications and the reader's assumptions. Call after {@link #next} returns null. */
         default void describe(Assumptions assumptions) {}
     }
 }

@@ -59,7 +59,7 @@ final class JsonBlocks {
                 read.put(block.number, operations(block, values));
             }
         } catch (IOException | MalformedHistoryException e) {
-            unusual = true; // the one who reads it again will say so
+            unusual = true; // The sequential reader reports the error.
         }
     }
 
@@ -84,7 +84,8 @@ final class JsonBlocks {
         block.length = 0;
         while (block.length == 0) {
             if (filled > LONGEST_LINE) {
-                throw new MalformedHistoryException("all operations in one line"); // must not be in memory as a whole
+                // Do not buffer a whole file that consists of one line.
+                throw new MalformedHistoryException("line is too long for parallel parsing");
             }
             int more = Math.max(size, filled);
             block.makeRoom(filled + more);
@@ -117,24 +118,24 @@ final class JsonBlocks {
         }
         if (start + 1 < block.length && (block.bytes[start] != '{' || block.bytes[start + 1] == 0)) {
             // The parser would treat other bytes as an encoding marker, which is only valid at the start of a file.
-            throw new MalformedHistoryException("no operation");
+            throw new MalformedHistoryException("expected an operation object");
         }
         OperationFields fields = new OperationFields(independentTuples, new Processes());
         ValueSharing sharing = new ValueSharing();
         try (JsonParser parser = JsonSource.JSON.createParser(block.bytes, start, block.length - start)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
                 if (token != JsonToken.START_OBJECT) {
-                    throw new MalformedHistoryException("no operation");
+                    throw new MalformedHistoryException("expected an operation object");
                 }
                 Operation operation = fields.read(parser, values, NO_INDEX);
                 if (Processes.unusual(operation.process())) {
-                    throw new MalformedHistoryException("a process name that other blocks may number differently");
+                    throw new MalformedHistoryException("named processes must be numbered sequentially");
                 }
                 operations.add(sharing.shared(operation));
             }
         }
         if (fields.timestamps().hasFractions()) {
-            throw new MalformedHistoryException("timestamps that must be scaled across all blocks");
+            throw new MalformedHistoryException("fractional timestamps must be scaled across all blocks");
         }
         return operations;
     }

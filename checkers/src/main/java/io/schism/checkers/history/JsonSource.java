@@ -62,8 +62,8 @@ final class JsonSource implements OperationSource {
             }
             start = parser.currentTokenLocation();
             if (token != JsonToken.START_OBJECT) {
-                throw new MalformedHistoryException("an operation is expected, an object such as {\"process\": 0, "
-                        + "\"type\": \"invoke\", \"f\": \"read\"}, not " + token.asString());
+                throw new MalformedHistoryException("expected an operation object such as {\"process\": 0, "
+                        + "\"type\": \"invoke\", \"f\": \"read\"}, but found " + token.asString());
             }
             return fields.read(parser, values, position++);
         } catch (JsonProcessingException e) {
@@ -99,16 +99,15 @@ final class JsonSource implements OperationSource {
         boolean torn = !inArray && lastLine < in.length() && start.getByteOffset() >= lastLine;
         if (torn && options.tolerateTornEnd()) {
             ended = true;
-            dropped =
-                    (in.length() - lastLine) + " bytes of a partially written operation, in line " + start.getLineNr();
+            dropped = (in.length() - lastLine) + " bytes of a partially written operation at line " + start.getLineNr();
             return null;
         }
         JsonLocation location = e.getLocation() == null ? start : e.getLocation();
         String mend = torn
-                ? "; the last line is incomplete, its writer was probably killed: remove it, or read a whole run directory"
-                : "; each operation is one JSON object"
+                ? "; the last line is incomplete, probably because its writer was killed: remove it, or pass the run directory"
+                : "; each operation must be one JSON object"
                         + (location.getLineNr() > start.getLineNr()
-                                ? ", this one begins in line " + start.getLineNr()
+                                ? ", and this one begins at line " + start.getLineNr()
                                 : "");
         throw MalformedHistoryException.at(
                 name, location.getLineNr(), location.getColumnNr(), sentence(e.getOriginalMessage()) + mend);
@@ -117,7 +116,7 @@ final class JsonSource implements OperationSource {
     /** Returns the first line of Jackson's error message. */
     private static String sentence(String complaint) {
         int end = complaint.indexOf('\n');
-        return "not JSON: " + (end < 0 ? complaint : complaint.substring(0, end));
+        return "invalid JSON: " + (end < 0 ? complaint : complaint.substring(0, end));
     }
 
     /**

@@ -11,7 +11,7 @@ final class Lines {
     private final BufferedReader in;
     private long number;
 
-    /** The characters that were buffered since the last line was returned. */
+    /** The number of characters buffered since the last line was returned. */
     private long pending;
 
     Lines(String name, Reader source) {
@@ -34,8 +34,7 @@ final class Lines {
      *
      * @throws MalformedHistoryException if the line is too long
      */
-    @Nullable
-    String next() throws IOException {
+    @Nullable String next() throws IOException {
         String line = in.readLine();
         pending = 0;
         if (line == null) {
@@ -44,7 +43,7 @@ final class Lines {
         return ++number == 1 && line.startsWith("\uFEFF") ? line.substring(1) : line;
     }
 
-    /** Returns the number of the line that was read last, from 1. */
+    /** Returns the 1-based number of the last line read. */
     long number() {
         return number;
     }

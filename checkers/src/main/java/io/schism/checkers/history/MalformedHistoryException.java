@@ -3,8 +3,7 @@ package io.schism.checkers.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if a history cannot be parsed, or if no client could have recorded it. The message gives the location and a
- * hint.
+ * Thrown if a history cannot be parsed or its operations cannot be paired. The message gives the location and a hint.
  */
 public final class MalformedHistoryException extends RuntimeException {
     private static final int SHOWN = 40;
@@ -23,7 +22,7 @@ public final class MalformedHistoryException extends RuntimeException {
     /** Creates an exception whose message starts with the location. Line and column are 1-based. */
     static MalformedHistoryException at(String name, long line, long column, @Nullable String message) {
         if (message != null && message.startsWith(name + " ")) {
-            return new MalformedHistoryException(message); // It is about the whole file.
+            return new MalformedHistoryException(message); // The message concerns the whole file.
         }
         return new MalformedHistoryException(name + ":" + line + ":" + column + ": " + message);
     }

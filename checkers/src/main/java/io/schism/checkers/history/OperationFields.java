@@ -141,7 +141,7 @@ final class OperationFields {
                 if (given instanceof String || given instanceof Double) {
                     process = processes.named(given);
                 } else if (given != null) {
-                    complain("process (" + shown(given) + ") must be a number or a name, or be left out");
+                    complain("process (" + shown(given) + ") must be a number or a name, or be omitted");
                 }
             }
             case "type" -> {
@@ -180,7 +180,7 @@ final class OperationFields {
         }
         if (process == Operation.NEMESIS || (Processes.unusual(process) && type == Operation.Type.INFO && f != null)) {
             if (process != Operation.NEMESIS && independentTuples && !has(5)) {
-                split(place); // it may be a client's
+                split(place); // The named process may turn out to be a client.
             }
             return new Operation(
                     place,
@@ -194,7 +194,7 @@ final class OperationFields {
         }
         if (seen == 0) {
             throw new MalformedHistoryException(
-                    "this object has none of the fields process, type, f and value of an operation; is it a history?");
+                    "this object has none of the fields process, type, f and value; check that the file is a history");
         }
         if (complaint != null) {
             throw new MalformedHistoryException(complaint);
@@ -209,7 +209,7 @@ final class OperationFields {
         String name = f == null && transaction(value) ? TRANSACTION : f;
         if (name == null) {
             throw new MalformedHistoryException(
-                    "the operation has no f; add \"f\" with what it does, such as \"read\"");
+                    "the operation has no f; add \"f\" with the operation name, such as \"read\"");
         }
         // Maelstrom flags final reads with a field; our checkers expect the flag as the read's value.
         boolean marked = last && value == null && type == Operation.Type.INVOKE && name.equals("read");
@@ -233,8 +233,8 @@ final class OperationFields {
                 return;
             }
         }
-        // A completion without a value inherits its invocation's key, and an unsuccessful one may hold an error
-        // instead.
+        // A completion without a value inherits its invocation's key. An unsuccessful completion may hold an error
+        // instead of a tuple.
         if (type == Operation.Type.INVOKE || (type == Operation.Type.OK && value != null)) {
             throw new MalformedHistoryException("operation " + place + " (" + f + ") has the value " + shown(value)
                     + ", which is not a [key value] pair; omit --independent if the values hold no keys");
@@ -256,7 +256,7 @@ final class OperationFields {
 
     private void once(int field, String name) {
         if (has(field)) {
-            complain("the operation has " + name + " twice; keep one of them");
+            complain("duplicate field " + name + " in the operation; remove one of them");
         }
         seen |= 1 << field;
     }

@@ -111,7 +111,7 @@ public final class OperationJson {
     /**
      * Reads one value from JSON text.
      *
-     * @throws MalformedHistoryException when the text is not one JSON value, or a map in it has a key twice
+     * @throws MalformedHistoryException if the text is not exactly one JSON value, or has a duplicate map key
      */
     public static @Nullable Object readValue(String text) {
         try (JsonParser parser = JSON.createParser(text)) {
@@ -121,7 +121,8 @@ public final class OperationJson {
             Values values = new Values(Interner.ofOneValue());
             Object value = values.read(parser);
             if (parser.nextToken() != null) {
-                throw new MalformedHistoryException("'" + text + "' is more than one JSON value; give one");
+                throw new MalformedHistoryException(
+                        "'" + text + "' contains more than one JSON value; pass exactly one");
             }
             String odd = values.complaint();
             if (odd != null) {
@@ -129,7 +130,8 @@ public final class OperationJson {
             }
             return value;
         } catch (IOException e) {
-            throw new MalformedHistoryException("'" + text + "' is not JSON; a string needs its quotes: \"free\"");
+            throw new MalformedHistoryException(
+                    "'" + text + "' is not JSON; put strings in double quotes, as in \"free\"");
         }
     }
 
@@ -157,7 +159,7 @@ public final class OperationJson {
                     name,
                     place == null ? 1 : place.getLineNr(),
                     place == null ? 1 : place.getColumnNr(),
-                    "not JSON: " + e.getOriginalMessage());
+                    "invalid JSON: " + e.getOriginalMessage());
         }
     }
 
@@ -215,7 +217,7 @@ public final class OperationJson {
                     interner.string(parser.getTextCharacters(), parser.getTextOffset(), parser.getTextLength());
                 case START_ARRAY -> list(parser);
                 case START_OBJECT -> map(parser);
-                default -> throw new MalformedHistoryException("a value is expected, not " + token.asString());
+                default -> throw new MalformedHistoryException("expected a value, but found " + token.asString());
             };
         }
 
@@ -244,8 +246,8 @@ public final class OperationJson {
                 parser.nextToken();
                 Object value = read(parser);
                 if (map.containsKey(name) && complaint == null) {
-                    complaint =
-                            "the map has the key " + MalformedHistoryException.shown(name) + " twice; keep one of them";
+                    complaint = "duplicate map key " + MalformedHistoryException.shown(name)
+                            + "; remove one of the entries";
                 }
                 map.put(name, value);
             }
@@ -284,7 +286,7 @@ public final class OperationJson {
             } else {
                 throw new IllegalArgumentException(
                         "value " + value + " (" + value.getClass().getSimpleName()
-                                + ") cannot be written into a history; use null, Boolean, Long, finite Double, String, List or Map");
+                                + ") cannot be written to a history; use null, Boolean, Long, finite Double, String, List or Map");
             }
         }
 
@@ -292,7 +294,7 @@ public final class OperationJson {
             if (key instanceof String text) {
                 return text;
             }
-            throw new IllegalArgumentException("map key " + key + " cannot be written into a history; use a String");
+            throw new IllegalArgumentException("map key " + key + " cannot be written to a history; use a String");
         }
     }
 }

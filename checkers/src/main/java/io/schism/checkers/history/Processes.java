@@ -57,7 +57,8 @@ final class Processes {
     }
 
     /**
-     * Returns the operations of a run in the order of events, each with a process, every completion with an invocation.
+     * Returns the operations of a run in event order, with a process for each operation and an invocation for each
+     * completion.
      *
      * @throws MalformedHistoryException if a completion cannot be matched to its invocation
      */
@@ -159,10 +160,8 @@ final class Processes {
             if (fitting.size() != 1) {
                 throw new MalformedHistoryException("operation " + operation.index() + " ("
                         + operation.type().word() + " "
-                        + operation.f() + ") has no process and could complete "
-                        + (fitting.isEmpty()
-                                ? "no operation that is open"
-                                : "any of " + fitting.size() + " open operations")
+                        + operation.f() + ") has no process and matches "
+                        + (fitting.isEmpty() ? "no pending operation" : fitting.size() + " pending operations")
                         + "; add \"process\" to each operation");
             }
             int process = fitting.get(0);
@@ -201,7 +200,7 @@ final class Processes {
 
     // ---- invocations
 
-    /** Puts each invocation as early as its process allows. */
+    /** Synthesizes an invocation for each completion, as early as the order within its process allows. */
     private static List<Operation> invoked(List<Operation> completions) {
         Map<Integer, Deque<Operation>> ahead = new LinkedHashMap<>();
         for (Operation completion : completions) {

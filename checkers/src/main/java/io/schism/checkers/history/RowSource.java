@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads JSON rows that hold both the call and the return of an operation, like Porcupine's {@code Operation}:
  * {@code {"ClientId", "Input": {"Op", "Key", "Value"}, "Call", "Output": {"Value"}, "Return"}}. Field names are matched
- * without case and underscores, and the fields of the input may also stand in the row itself.
+ * ignoring case and underscores, and the input fields may also appear directly in the row.
  *
- * <p>As in Porcupine, intervals are closed and the order of rows means nothing. Porcupine leaves the meaning of inputs
+ * <p>As in Porcupine, intervals are closed and the order of rows is irrelevant. Porcupine leaves the meaning of inputs
  * and outputs to the user's model, so an input that this class cannot interpret makes the history ambiguous.
  */
 final class RowSource implements OperationSource {
@@ -71,7 +71,7 @@ final class RowSource implements OperationSource {
         sorted = inTimeOrder().iterator();
     }
 
-    /** Returns whether the first object in the beginning of a JSON file is such a row. */
+    /** Returns whether the first object in the head of a JSON file is a row in this format. */
     static boolean begins(String head) throws IOException {
         Set<String> names = new HashSet<>();
         try (JsonParser parser = JsonSource.JSON.createParser(head.getBytes(StandardCharsets.ISO_8859_1))) {
@@ -197,7 +197,7 @@ final class RowSource implements OperationSource {
                     f.equals("get") ? isZero(argument) : !isZero(argument) || (isZero(result) && f.equals("put"));
             if (!fits) {
                 ambiguous("row " + number + ": Op " + code + " was assumed to be " + f
-                        + ", which its values do not fit; " + RENAME);
+                        + ", which does not match its values; " + RENAME);
             }
         }
         unread.forEach((field, value) -> {
@@ -227,7 +227,7 @@ final class RowSource implements OperationSource {
                 || Boolean.FALSE.equals(response.get("found"));
     }
 
-    /** An error does not say whether the operation took effect, so it is indeterminate. */
+    /** Returns the outcome of a row. An error is indeterminate, because the operation may have taken effect. */
     private static Operation.Type outcome(String f, Map<String, @Nullable Object> response, @Nullable Object output) {
         String status = status(response);
         if (status.equals("fail") || "fail".equals(response.get("type"))) {
@@ -244,7 +244,7 @@ final class RowSource implements OperationSource {
         if (f.equals("cas")) {
             return refused || Boolean.FALSE.equals(output) ? Operation.Type.FAIL : Operation.Type.OK;
         }
-        // Go writes false for a flag that only compare-and-set uses, so it cannot discredit a value that was read.
+        // Go serializes an unused compare-and-set flag as false, so the flag must not invalidate a value that was read.
         return refused && !(READS.contains(f) && !isZero(response.get("value")))
                 ? Operation.Type.INFO
                 : Operation.Type.OK;

@@ -15,7 +15,7 @@ final class Runs {
      */
     static List<List<Operation>> split(List<Operation> operations, boolean restartsAreRuns) {
         if (operations.isEmpty() || operations.get(operations.size() - 1).index() == operations.size() - 1) {
-            return List.of(operations); // The index counts all lines.
+            return List.of(operations); // The index never restarts.
         }
         List<List<Operation>> runs = new ArrayList<>();
         int start = 0;

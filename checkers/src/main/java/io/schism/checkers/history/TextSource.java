@@ -74,7 +74,7 @@ final class TextSource implements OperationSource {
         if (!any && line > 0) {
             throw new MalformedHistoryException(
                     name
-                            + " holds no operation; a history has one per line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}");
+                            + " contains no operations; expected one per line, such as {\"process\": 0, \"type\": \"invoke\", \"f\": \"read\"}");
         }
         return null;
     }

@@ -33,8 +33,9 @@ final class TimeOrder {
         if (operations.stream().allMatch(operation -> !needsTime(operation) || operation.time() >= 0)) {
             List<Operation> sorted = sorted(operations);
             if (paired(sorted)) {
-                assumptions.note((order == Order.AUTO ? "the lines are not in time order, so operations" : "operations")
-                        + " were sorted and numbered by timestamp, assuming one clock; --order lines keeps the lines");
+                assumptions.note(
+                        (order == Order.AUTO ? "the lines are not in time order, so operations" : "operations")
+                                + " were sorted and numbered by timestamp, assuming one clock; use --order lines to keep the line order");
                 return sorted;
             }
             problem = "by timestamp, the operations of one process overlap";
@@ -45,7 +46,7 @@ final class TimeOrder {
             throw new MalformedHistoryException("--order time is not possible: " + problem);
         }
         assumptions.ambiguous("the lines are not in time order, and " + problem
-                + "; split the file if it holds several runs, or give --order lines if the lines are right");
+                + "; split the file if it holds several runs, or pass --order lines if the line order is correct");
         return operations;
     }
 
@@ -62,7 +63,10 @@ final class TimeOrder {
                 .toList();
     }
 
-    /** An indeterminate completion orders nothing, and some recorders give it the time of its invocation. */
+    /**
+     * Returns whether the timestamp matters. That of an indeterminate completion does not: it implies no order, and
+     * some recorders copy it from the invocation.
+     */
     private static boolean needsTime(Operation operation) {
         return operation.ofClient() && operation.type() != Operation.Type.INFO;
     }
@@ -80,7 +84,7 @@ final class TimeOrder {
         return false;
     }
 
-    /** Returns whether the inversions are more than a delay between taking a timestamp and appending the line. */
+    /** Returns whether the inversions are too large or too frequent to be explained by logging delay. */
     private static boolean contradicted(List<Operation> operations) {
         Map<Integer, Long> latestAtInvocation = new HashMap<>();
         long earliest = Long.MAX_VALUE;
@@ -107,7 +111,7 @@ final class TimeOrder {
                 completed = true;
                 Long before = latestAtInvocation.remove(operation.process());
                 if (before == null || (timed && time < before)) {
-                    return true; // It completed before its invocation was logged.
+                    return true; // The operation completed before its invocation was logged.
                 }
                 completionDelay = timed ? Math.max(completionDelay, latest - time) : completionDelay;
             }
@@ -117,7 +121,7 @@ final class TimeOrder {
             }
         }
         if (!completed) {
-            return false; // Invocations alone order nothing.
+            return false; // Invocations alone imply no order.
         }
         // Without any concurrency in the lines, both lines of an operation were written when it had completed.
         return (!concurrent && lateInvocations > 0)

@@ -1,5 +1,6 @@
 package io.schism.checkers.stats;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -8,13 +9,14 @@ import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
 import io.schism.checkers.history.OperationKind;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts every kind of operation by its outcome, with latency quantiles of what was {@code ok}. The totals and
+ * Counts every kind of operation by its outcome, with latency quantiles of {@code ok} operations. The totals and
  * the throughput exclude {@linkplain OperationKind#BOOKKEEPING bookkeeping}. Also lists the {@link UnexpectedErrors}.
  *
  * <p>A history without operations is {@code unknown}. Whether enough of them succeeded is checked by {@link
@@ -75,8 +77,9 @@ public final class Statistics implements Checker {
         details.put("all", all.details());
         details.put("byF", kinds);
         details.put("unexpectedErrors", errors.details());
-        String counted = operations + " operations: " + all.ok() + " ok, " + all.fail() + " failed, " + all.unknown()
-                + " unknown";
+        String counted = Amounts.count(operations, "operation") + ": "
+                + String.format(
+                        Locale.ROOT, "%,d ok, %,d failed, %,d indeterminate", all.ok(), all.fail(), all.unknown());
         return CheckResult.of(NAME, Verdict.VALID, counted, details);
     }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /**
  * The {@linkplain Operation#unexpected() unexpected errors} of a history, grouped by message. Immutable.
  *
- * @param total how many operations completed with an unexpected error
+ * @param total the number of operations that completed with an unexpected error
  * @param groups the five most frequent messages, most frequent first
  */
 public record UnexpectedErrors(long total, List<Group> groups) {
@@ -29,9 +29,9 @@ public record UnexpectedErrors(long total, List<Group> groups) {
     /**
      * Errors whose messages differ only in their numbers.
      *
-     * @param message the first of them, as returned by {@link #message(Operation)}
-     * @param first when the first occurred, in nanoseconds
-     * @param last when the last occurred, in nanoseconds
+     * @param message the message of the first error, as returned by {@link #message(Operation)}
+     * @param first the time of the first error, in nanoseconds
+     * @param last the time of the last error, in nanoseconds
      */
     public record Group(String message, long count, long first, long last) {}
 

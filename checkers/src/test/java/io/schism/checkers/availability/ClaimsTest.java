@@ -27,35 +27,35 @@ class ClaimsTest {
 
     @Test
     void sayWhatIsTrue() {
-        Set<String> worst = new HashSet<>();
+        Set<String> reasonShapes = new HashSet<>();
         for (long seed = 0; seed < 300; seed++) {
             History history =
                     history(RandomGeneratorFactory.of("L64X128MixRandom").create(seed));
             Claims claims = new Claims()
                     .add(
                             "longest (read|write) unavailability: (?:([\\d,]+) ms around (.+), )?([\\d,]+) ms without any fault",
-                            (facts, said) -> said(history, said))
+                            (facts, match) -> matchesBruteForce(history, match))
                     .add(
                             "no operation succeeded at all",
-                            (facts, said) -> successes(history, "").isEmpty());
+                            (facts, match) -> successes(history, "").isEmpty());
             String reason =
                     Availability.ofWhole().check(history, Budget.ofDefaults()).reason();
             for (String sentence : reason.split("; ", -1)) {
                 claims.demand(history, sentence);
             }
-            worst.add(reason.replaceAll("[\\d,]+ ms", ""));
+            reasonShapes.add(reason.replaceAll("[\\d,]+ ms", ""));
         }
-        assertThat(worst).hasSizeGreaterThan(4);
+        assertThat(reasonShapes).hasSizeGreaterThan(4);
     }
 
-    private static boolean said(History history, Matcher said) {
+    private static boolean matchesBruteForce(History history, Matcher match) {
         List<FaultPeriod> faults = FaultPeriod.in(history);
-        String f = said.group(1);
+        String f = match.group(1);
         long calm = longest(history, f, time -> faults.stream().anyMatch(fault -> in(fault, time)), gap -> true);
-        if (calm != number(said.group(4))) {
+        if (calm != number(match.group(4))) {
             return false;
         }
-        if (said.group(2) == null) {
+        if (match.group(2) == null) {
             return faults.isEmpty();
         }
         long worst = longest(
@@ -64,7 +64,7 @@ class ClaimsTest {
                 .filter(fault -> longest(history, f, time -> false, gap -> touches(history, f, fault, gap)) == worst)
                 .map(FaultPeriod::name)
                 .collect(Collectors.joining(" and "));
-        return worst == number(said.group(2)) && names.equals(said.group(3));
+        return worst == number(match.group(2)) && names.equals(match.group(3));
     }
 
     private static long number(String text) {

@@ -20,7 +20,7 @@ class CorpusReadingTest {
     private static final String NOT_PAIRABLE = "rw-register-checker-test-initial-state.jsonl";
 
     private static List<Path> files(String ending) throws IOException {
-        assumeThat(CORPUS).as("the corpus lies beside the repository").isDirectory();
+        assumeThat(CORPUS).as("corpus directory next to the repository").isDirectory();
         try (Stream<Path> files = Files.walk(CORPUS)) {
             return files.filter(file -> file.toString().endsWith(ending))
                     .sorted()
@@ -32,7 +32,8 @@ class CorpusReadingTest {
     void readsEveryFile() throws IOException {
         for (Path file : files(".jsonl")) {
             if (file.endsWith(NOT_PAIRABLE)) {
-                assertThatThrownBy(() -> HistoryReader.read(file)).hasMessageContaining("one open operation at a time");
+                assertThatThrownBy(() -> HistoryReader.read(file))
+                        .hasMessageContaining("may have only one pending operation");
                 continue;
             }
             assertThat(HistoryReader.read(file).size()).as(file.toString()).isPositive();

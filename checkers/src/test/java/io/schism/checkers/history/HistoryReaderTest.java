@@ -26,7 +26,7 @@ class HistoryReaderTest {
                 .isEqualTo("x");
         assertThatThrownBy(() -> Lines.history("0 invoke read [x] null\n0 ok read [y] 1"))
                 .isInstanceOf(MalformedHistoryException.class)
-                .hasMessageContaining("completes read of key y, but its open operation 0 is read of key x");
+                .hasMessageContaining("completes read on key y, but its pending operation 0 is read on key x");
         assertThatThrownBy(() -> Lines.history("0 invoke read\n0 ok add 1"))
                 .isInstanceOf(MalformedHistoryException.class);
     }
@@ -167,30 +167,30 @@ class HistoryReaderTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            {"process":0,"type":"invoke","f":"read"}~{"process":0,"type":"ok","f":"read","value":[1,}  | h:2:48: not JSON
+            {"process":0,"type":"invoke","f":"read"}~{"process":0,"type":"ok","f":"read","value":[1,}  | h:2:48: invalid JSON
             {"process":0,"type":"invoke","f":"read"}~{"process":0,"type":"ko","f":"read"}~             | h:2:1: type (ko) must be one of invoke, ok, fail, info
             {"process":0,"type":"invoke"}                                                              | h:1:1: the operation has no f
             {"process":0,"f":"read"}                                                                   | h:1:1: the operation has no type
-            {"process":0,"process":1,"type":"invoke","f":"read"}                                       | h:1:1: the operation has process twice
-            {"process":0,"type":"invoke","f":"read","value":{"a":1,"a":2}}                             | h:1:1: the map has the key a twice
+            {"process":0,"process":1,"type":"invoke","f":"read"}                                       | h:1:1: duplicate field process
+            {"process":0,"type":"invoke","f":"read","value":{"a":1,"a":2}}                             | h:1:1: duplicate map key a;
             [{"process":0,"type":"invoke","f":"read"}] {}                                             | h:1:42: unexpected content after
-            [{"process":0,"type":"invoke","f":"read"}                                                  | not JSON: Unexpected end-of-input
-            {"process":0,"type":"invoke","f":"read"}~7                                                 | h:2:1: an operation is expected
-            {"process":1,"type":"invoke","f":"read"}~{"process":0,"type":"ok","f":"read"}              | h: operation 1: process 0 completes read which it did not invoke
+            [{"process":0,"type":"invoke","f":"read"}                                                  | invalid JSON: Unexpected end-of-input
+            {"process":0,"type":"invoke","f":"read"}~7                                                 | h:2:1: expected an operation
+            {"process":1,"type":"invoke","f":"read"}~{"process":0,"type":"ok","f":"read"}              | h: operation 1: process 0 completes read without invoking it
             {"process":[1],"type":"invoke","f":"read"}                                                 | h:1:1: process ([1]) must be a number or a name
-            {"process":0,"type":"invoke","f":"read"}~{"process":0,"type":"ok","f":"read"}~{"process":0,"type":"ok","f":"read"} | h: operation 2: process 0 completes read which it did not invoke
-            {:process 0, :type :invoke, :f :read}~{:process 0, :type :ok, :f :read, :value [1}         | h:2:44: not EDN
+            {"process":0,"type":"invoke","f":"read"}~{"process":0,"type":"ok","f":"read"}~{"process":0,"type":"ok","f":"read"} | h: operation 2: process 0 completes read without invoking it
+            {:process 0, :type :invoke, :f :read}~{:process 0, :type :ok, :f :read, :value [1}         | h:2:44: invalid EDN
             {:process 0, :type :invoke, :f :read}~{:process 0, :type :maybe, :f :read}                 | h:2:1: type (maybe) must be one of
-            {:process 0, :type :invoke, :f :read, :value}                                              | h:1:45: not EDN: the map has the key value without a value
-            {:process 0, :type :invoke, :f :read, :value {1 2 1 3}}                                    | h:1:1: the map has the key 1 twice
+            {:process 0, :type :invoke, :f :read, :value}                                              | h:1:45: invalid EDN: map key value has no value
+            {:process 0, :type :invoke, :f :read, :value {1 2 1 3}}                                    | h:1:1: duplicate map key 1;
             {:process 0, :type :invoke, :f :read, :value 1e-}                                          | h:1:1: '1e-' is not a number
-            {:process 0, :type :invoke, :f :read, :value (1 2}                                         | h:1:50: not EDN: '}' stands where ')' is expected
-            {:process 0, :type :invoke, :f :read, :value "1}                                           | not EDN: unterminated string
-            {:process 0, :type :ok, :f :read, :value clojure.lang.LazySeq@7861}                        | h:1:1: it was printed as clojure.lang.LazySeq@7861 instead of its content
+            {:process 0, :type :invoke, :f :read, :value (1 2}                                         | h:1:50: invalid EDN: expected ')' but found '}'
+            {:process 0, :type :invoke, :f :read, :value "1}                                           | invalid EDN: unterminated string
+            {:process 0, :type :ok, :f :read, :value clojure.lang.LazySeq@7861}                        | h:1:1: the value was printed as the object reference clojure.lang.LazySeq@7861
             {:valid? true}                                                                             | h:1:1: this object has none of the fields
-            [{:process 0, :type :invoke, :f :read}                                                     | h:1:39: the operations end without ]
+            [{:process 0, :type :invoke, :f :read}                                                     | h:1:39: the list of operations has no closing ]
             [{:process 0, :type :invoke, :f :read}] 7                                                  | h:1:39: unexpected content after
-            {:process 0, :type :invoke, :f :read} :x                                                   | h:1:39: an operation is expected
+            {:process 0, :type :invoke, :f :read} :x                                                   | h:1:39: expected an operation
             """)
     void namesLineAndColumnOfWhatCannotBeRead(String text, String message) {
         assertThatThrownBy(() -> read("h", text.replace('~', '\n')))
@@ -231,7 +231,7 @@ class HistoryReaderTest {
 
             assertThat(read.history().size()).isEqualTo(2);
             assertThat(read.dropped())
-                    .hasValue((length - lastLine) + " bytes of a partially written operation, in line 3");
+                    .hasValue((length - lastLine) + " bytes of a partially written operation at line 3");
             assertThatThrownBy(() -> read("h.jsonl", torn, HistoryOptions.ofDefaults()))
                     .hasMessageContaining("the last line is incomplete");
         }
@@ -249,8 +249,8 @@ class HistoryReaderTest {
         HistoryOptions tolerant = HistoryOptions.ofDefaults().withTolerateTornEnd(true);
 
         assertThatThrownBy(() -> read("h.jsonl", text, tolerant))
-                .hasMessageContaining("h.jsonl:6:1: not JSON")
-                .hasMessageEndingWith("this one begins in line 4");
+                .hasMessageContaining("h.jsonl:6:1: invalid JSON")
+                .hasMessageEndingWith("this one begins at line 4");
         assertThatThrownBy(() -> read("h.jsonl", ended, tolerant)).hasMessageContaining("h.jsonl:4:");
     }
 }

@@ -38,21 +38,21 @@ class MutatedHistoriesTest {
         byte[] bytes = sound.getBytes(StandardCharsets.UTF_8);
         int read = 0;
         for (int seed = 0; seed < 20_000; seed++) {
-            byte[] damaged = damaged(bytes, new Random(seed));
+            byte[] mutant = mutate(bytes, new Random(seed));
             try {
-                HistoryReader.read(new ByteArrayInputStream(damaged), "h", HistoryOptions.ofDefaults());
+                HistoryReader.read(new ByteArrayInputStream(mutant), "h", HistoryOptions.ofDefaults());
                 read++;
             } catch (MalformedHistoryException e) {
                 assertThat(e.getMessage()).as("seed " + seed).startsWith("h").hasLineCount(1);
             } catch (RuntimeException | StackOverflowError e) {
-                throw new AssertionError("seed " + seed + ": " + new String(damaged, StandardCharsets.ISO_8859_1), e);
+                throw new AssertionError("seed " + seed + ": " + new String(mutant, StandardCharsets.ISO_8859_1), e);
             }
         }
         assertThat(read).isPositive();
     }
 
     /** Returns a copy with one to three ranges deleted, duplicated or overwritten. */
-    private static byte[] damaged(byte[] sound, Random random) {
+    private static byte[] mutate(byte[] sound, Random random) {
         StringBuilder text = new StringBuilder(new String(sound, StandardCharsets.ISO_8859_1));
         for (int i = random.nextInt(3); i >= 0; i--) {
             int from = random.nextInt(text.length());

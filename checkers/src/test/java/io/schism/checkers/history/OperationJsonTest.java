@@ -100,7 +100,7 @@ class OperationJsonTest {
 
             assertThatThrownBy(() -> written(List.of(operation)))
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("cannot be written into a history; use ");
+                    .hasMessageContaining("cannot be written to a history; use ");
         }
     }
 }

@@ -192,7 +192,7 @@ class UnusualHistoriesTest {
         assertThatThrownBy(() -> read("0\t:invoke\t:read\tnil\n0\t:o\t:read\t7\n"))
                 .hasMessage("h:2:1: type (o) must be one of :invoke, :ok, :fail, :info");
         assertThatThrownBy(() -> read("Dear reader,\nthis is a letter.\n"))
-                .hasMessageContaining("h holds no operation");
+                .hasMessageContaining("h contains no operations");
     }
 
     @Test
@@ -239,7 +239,7 @@ class UnusualHistoriesTest {
                 {:type :ok, :f :read, :value 1}
                 """))
                 .hasMessage(
-                        "h: operation 2 (ok read) has no process and could complete any of 2 open operations; add \"process\" to each operation");
+                        "h: operation 2 (ok read) has no process and matches 2 pending operations; add \"process\" to each operation");
     }
 
     @Test
@@ -297,8 +297,8 @@ class UnusualHistoriesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            test.jepsen    | JEPSEN~~~~        | h is Jepsen's binary record of a test; give a history, such as history.edn
-            test.fressian  | abc               | h is Jepsen's binary record of a test
+            test.jepsen    | JEPSEN~~~~        | h is a binary Jepsen test file; pass a history file, such as the run's history.edn
+            test.fressian  | abc               | h is a binary Jepsen test file
             h.zip          | PK~~              | h is a binary file
             h.html         | <html>            | h is HTML or XML
             h.bin          | ab~c              | h is a binary file

@@ -130,7 +130,7 @@ class EtcdReportTest {
         assertThatThrownBy(() -> check(WRITES + "{\"ClientId\":"))
                 .isInstanceOf(MalformedHistoryException.class)
                 .hasMessageStartingWith("operations.json:4:")
-                .hasMessageContaining("not JSON");
+                .hasMessageContaining("invalid JSON");
         assertThatThrownBy(() -> check(WRITES.replace("\"Results\":[{\"Deleted\":0}]", "\"Results\":7")))
                 .isInstanceOf(MalformedHistoryException.class)
                 .hasMessageStartingWith("operations.json:1:1: 'Results' (7) must be a list");

@@ -28,7 +28,7 @@ class StatisticsTest {
         CheckResult result = check();
         // Then
         assertThat(result.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(result.reason()).isEqualTo("5 operations: 2 ok, 1 failed, 2 unknown");
+        assertThat(result.reason()).isEqualTo("5 operations: 2 ok, 1 failed, 2 indeterminate");
         assertThat(kind(result, "read")).containsEntry("ok", 1L).containsEntry("fail", 1L);
         assertThat(kind(result, "write"))
                 .containsEntry("ok", 1L)

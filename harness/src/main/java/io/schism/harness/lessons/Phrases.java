@@ -62,7 +62,8 @@ public final class Phrases {
         String file = language + "/" + name + ".txt";
         try (InputStream found = Phrases.class.getResourceAsStream(file)) {
             if (found == null) {
-                throw new IllegalArgumentException("there is no " + file + "; the languages are " + LANGUAGES);
+                throw new IllegalArgumentException(
+                        "lesson text " + file + " not found; the supported languages are " + LANGUAGES);
             }
             String text = new String(found.readAllBytes(), StandardCharsets.UTF_8);
             Map<String, String> texts = new LinkedHashMap<>();
@@ -109,10 +110,10 @@ public final class Phrases {
     public String say(Phrase phrase) {
         String text = texts.get(phrase.key);
         if (text == null) {
-            throw new IllegalArgumentException("no text [" + phrase.key + "] in " + language);
+            throw new IllegalArgumentException("missing lesson text [" + phrase.key + "] for language " + language);
         }
-        return ARGUMENT.matcher(text).replaceAll(found -> {
-            Object argument = phrase.arguments.get(Integer.parseInt(found.group(1)));
+        return ARGUMENT.matcher(text).replaceAll(placeholder -> {
+            Object argument = phrase.arguments.get(Integer.parseInt(placeholder.group(1)));
             return Matcher.quoteReplacement(argument instanceof Phrase inner ? say(inner) : argument.toString());
         });
     }

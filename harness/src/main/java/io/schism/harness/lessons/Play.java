@@ -28,7 +28,7 @@ public final class Play {
 
     /** The person who takes the lesson. */
     public interface Learner {
-        /** Shows some paragraphs. */
+        /** Displays one or more paragraphs to the learner. */
         void read(String text);
 
         /**
@@ -98,8 +98,8 @@ public final class Play {
         ChoiceOrder order = shuffle.apply(ChoiceOrder.of(scene, phrases));
         char answer = ask(scene, order);
         Optional<LessonResult> seen = observe(scene.experiment());
-        seen.ifPresent(observation -> {
-            show(observation);
+        seen.ifPresent(result -> {
+            show(result);
             boolean right = answer == scene.right();
             points += right ? 1 : 0;
             if (asked) {

@@ -45,7 +45,7 @@ public final class Scores {
             Files.createDirectories(folder);
             Files.writeString(file, JSON.writeValueAsString(all) + "\n");
         } catch (IOException e) {
-            throw new UncheckedIOException("the score cannot be kept in " + file, e);
+            throw new UncheckedIOException("cannot save the score to " + file, e);
         }
     }
 
@@ -57,7 +57,7 @@ public final class Scores {
                 Files.delete(folder);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(file + " cannot be removed", e);
+            throw new UncheckedIOException("cannot delete " + file, e);
         }
     }
 

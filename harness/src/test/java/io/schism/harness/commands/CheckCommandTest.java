@@ -87,7 +87,10 @@ class CheckCommandTest {
 
         assertThat(alone.exit()).isEqualTo(64);
         assertThat(alone.out()).isEmpty();
-        assertThat(alone.err().lines()).singleElement().asString().startsWith("schism: " + broken + ":3:12: not JSON");
+        assertThat(alone.err().lines())
+                .singleElement()
+                .asString()
+                .startsWith("schism: " + broken + ":3:12: invalid JSON");
         assertThat(beside.exit()).isEqualTo(1);
         assertThat(beside.out()).startsWith("invalid ");
         assertThat(CommandRun.of("check", broken, good, "--workload", "unique-ids")

@@ -147,9 +147,9 @@ class ForeignHistoriesTest {
                 .hasLineCount(1);
         assertThat(binary.exit()).isEqualTo(64);
         assertThat(binary.err())
-                .contains("Jepsen's binary record of a test", "history.edn")
+                .contains("a binary Jepsen test file", "history.edn")
                 .hasLineCount(1);
-        assertThat(results.err()).contains("is it a history?").hasLineCount(1);
+        assertThat(results.err()).contains("check that the file is a history").hasLineCount(1);
     }
 
     @ParameterizedTest
