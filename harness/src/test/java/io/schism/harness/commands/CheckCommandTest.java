@@ -129,7 +129,7 @@ class CheckCommandTest {
 
         assertThat(check.exit()).isEqualTo(1);
         assertThat(check.out())
-                .contains("left out: 16 bytes of a partially written operation", "in line 5", "duplicate-id");
+                .contains("left out: 16 bytes of a partially written operation", "at line 5", "duplicate-id");
     }
 
     @Test
