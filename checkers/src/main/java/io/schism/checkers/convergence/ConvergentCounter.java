@@ -62,7 +62,7 @@ public final class ConvergentCounter implements Checker {
         details.put("lastReads", (long) last.answered().size());
         return findings.result(
                 details,
-                last.answered().isEmpty() || !last.silent().isEmpty() ? last.missing("the counter") : null,
+                last.answered().isEmpty() || !last.silent().isEmpty() ? last.missing(history, "the counter") : null,
                 Amounts.count(last.answered().size(), "final read") + " returned a valid sum; " + sums.words());
     }
 

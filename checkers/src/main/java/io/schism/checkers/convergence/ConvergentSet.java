@@ -65,7 +65,7 @@ public final class ConvergentSet implements Checker {
         details.put("lastReads", (long) last.answered().size());
         return findings.result(
                 details,
-                last.answered().isEmpty() || !last.silent().isEmpty() ? last.missing("the set") : null,
+                last.answered().isEmpty() || !last.silent().isEmpty() ? last.missing(history, "the set") : null,
                 Amounts.count(last.answered().size(), "final read") + " returned every previously known element; "
                         + Amounts.count(known.size(), "element") + " in total");
     }

@@ -36,9 +36,10 @@ record LastReads(Map<Integer, Integer> answered, Map<Integer, Integer> silent) {
     /**
      * Explains why the final state is unknown. Requires that no final read succeeded, or that some process has none.
      */
-    String missing(String what) {
+    String missing(History history, String what) {
         return answered.isEmpty()
                 ? "no final read of " + what + " succeeded, so it is unknown whether the nodes converged"
-                : "no final read by process " + silent.keySet().iterator().next() + " succeeded";
+                : "no final read by "
+                        + history.get(silent.values().iterator().next()).describeProcess() + " succeeded";
     }
 }

@@ -88,6 +88,11 @@ public record Operation(
         return (node == null ? "by " : "on ") + source();
     }
 
+    /** Returns {@code process 3 on n1} for messages, or {@code process 3} if the node is unknown. */
+    public String describeProcess() {
+        return "process " + process + (node == null ? "" : " on " + node);
+    }
+
     /** An invocation or one of the three outcomes. */
     public enum Type {
         /** The client is about to send the request. */

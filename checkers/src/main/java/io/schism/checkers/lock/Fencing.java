@@ -136,9 +136,9 @@ public final class Fencing implements Checker {
             Operation operation = history.get(position);
             findings.add(
                     title,
-                    anomaly + ": process " + operation.process() + (handedOut ? " acquired" : " used") + " token "
-                            + tokenAt(position) + (operation.node() == null ? "" : " " + operation.origin())
-                            + Amounts.at(operation.time()) + ", but process " + previous.process() + " had already"
+                    anomaly + ": " + operation.describeProcess() + (handedOut ? " acquired" : " used") + " token "
+                            + tokenAt(position)
+                            + Amounts.at(operation.time()) + ", but " + previous.describeProcess() + " had already"
                             + (handedOut ? " acquired" : " used") + " token " + tokenAt(earlier)
                             + Amounts.at(previous.time()),
                     List.of(

@@ -105,10 +105,9 @@ public final class MutualExclusion implements Checker {
 
     private static String contradiction(History history, Hold first, Hold second) {
         Operation acquire = history.get(second.start());
-        return "Lock held twice: process " + second.process() + " acquired "
-                + (second.key() == null ? "the lock" : "lock " + second.key())
-                + (acquire.node() == null ? "" : " " + acquire.origin()) + Amounts.at(acquire.time())
-                + ", while process " + first.process() + " still held it";
+        return "Lock held twice: " + acquire.describeProcess() + " acquired "
+                + (second.key() == null ? "the lock" : "lock " + second.key()) + Amounts.at(acquire.time())
+                + ", while " + history.get(first.start()).describeProcess() + " still held it";
     }
 
     private static List<Operation> shown(History history, Hold first, Hold second) {

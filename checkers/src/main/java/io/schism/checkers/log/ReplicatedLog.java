@@ -316,7 +316,7 @@ public final class ReplicatedLog implements Checker {
         }
 
         private String who(int at) {
-            return "process " + history.get(at).process();
+            return history.get(at).describeProcess();
         }
 
         private String when(int at) {

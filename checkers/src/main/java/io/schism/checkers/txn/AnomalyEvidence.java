@@ -171,12 +171,13 @@ final class AnomalyEvidence {
             return ((List<?>) value(transaction).get(mop - transactions.first()[transaction])).get(2);
         }
 
-        /** Identifies a transaction by process and history indices: {@code process 3, operations 10 and 14}. */
+        /** Identifies a transaction by process and history indices: {@code process 3 on n1, operations 10 and 14}. */
         String where(int transaction) {
             History history = transactions.history();
             int completion = transactions.completion()[transaction];
-            long invoked = history.get(transactions.invocation()[transaction]).index();
-            String process = "process " + transactions.process()[transaction];
+            Operation invocation = history.get(transactions.invocation()[transaction]);
+            long invoked = invocation.index();
+            String process = invocation.describeProcess();
             if (completion == History.NONE) {
                 return process + ", operation " + invoked + ", never completed";
             }
@@ -277,10 +278,11 @@ final class AnomalyEvidence {
 
         /** Returns the reason for a process or real-time edge, as a clause that can follow "because". */
         static String because(Edge step, TransactionTable transactions, String from, String to) {
-            if (step.why() == Edge.Why.PROCESS) {
-                return "process " + transactions.process()[step.from()] + " ran " + from + " before " + to;
-            }
             History history = transactions.history();
+            if (step.why() == Edge.Why.PROCESS) {
+                Operation first = history.get(transactions.invocation()[step.from()]);
+                return first.describeProcess() + " ran " + from + " before " + to;
+            }
             Operation completed = history.get(transactions.completion()[step.from()]);
             Operation invoked = history.get(transactions.invocation()[step.to()]);
             String gap = "";

@@ -1,7 +1,5 @@
 package io.schism.harness.system.maelstrom.workload;
 
-import io.schism.checkers.Checker;
-import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
 import io.schism.harness.system.maelstrom.bus.NodeClient;
 import io.schism.workloads.SessionWorkload;
@@ -51,13 +49,6 @@ interface NodeWorkload extends SessionWorkload {
                 return reads(invocation);
             }
         };
-    }
-
-    @Override
-    default List<Checker> runCheckers(WorkloadOptions options, CheckerOptions given) {
-        return SessionWorkload.super.runCheckers(options, given).stream()
-                .<Checker>map(checker -> new WithNodes(checker, names(options)))
-                .toList();
     }
 
     /** Returns a function from a process to the name of the node that it is bound to. */

@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,9 +96,8 @@ record TransactionOfNodesWorkload(String name, SessionWorkload original) impleme
     public List<Checker> runCheckers(WorkloadOptions options, CheckerOptions given) {
         List<Checker> checkers = new ArrayList<>(NodeWorkload.super.runCheckers(options, given));
         if (name.equals("txn-rw-register")) {
-            IntFunction<String> names = NodeWorkload.names(options);
             int used = Math.min(options.nodes(), options.concurrency());
-            checkers.add(new WithNodes(new WriteCycles(names, used), names));
+            checkers.add(new WriteCycles(NodeWorkload.names(options), used));
         }
         return checkers;
     }

@@ -62,7 +62,7 @@ record WriteCycles(IntFunction<String> node, int nodes) implements Checker {
         List<Integer> cycle = cycle(later);
         String words = "G0 (write cycle): " + cycle.size() + " transactions overwrote each other: "
                 + cycle.stream()
-                        .map(position -> "process " + history.get(position).process() + " wrote "
+                        .map(position -> history.get(position).describeProcess() + " wrote "
                                 + writes(history.get(position))
                                         .map(write -> write.get(1) + " = " + write.get(2))
                                         .collect(Collectors.joining(", ")))

@@ -21,7 +21,7 @@ class WriteCyclesTest {
     void findsTransactionsThatOverwroteEachOther() {
         assertThat(ending(1L, 2L).verdict()).isEqualTo(Verdict.INVALID);
         assertThat(ending(1L, 2L).reason())
-                .contains("G0", "process 0 wrote x = 1, y = 1", "process 1 wrote x = 2, y = 2");
+                .contains("G0", "process 0 on n0 wrote x = 1, y = 1", "process 1 on n1 wrote x = 2, y = 2");
     }
 
     @Test
@@ -52,7 +52,9 @@ class WriteCyclesTest {
 
     private void transaction(int process, List<?>... steps) {
         long time = operations.size();
-        operations.add(new Operation(0, time, process, Type.INVOKE, "txn", null, Arrays.asList(steps), null));
-        operations.add(new Operation(0, time + 1, process, Type.OK, "txn", null, Arrays.asList(steps), null));
+        operations.add(
+                new Operation(0, time, process, Type.INVOKE, "txn", null, Arrays.asList(steps), null, "n" + process));
+        operations.add(
+                new Operation(0, time + 1, process, Type.OK, "txn", null, Arrays.asList(steps), null, "n" + process));
     }
 }
