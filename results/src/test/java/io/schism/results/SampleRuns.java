@@ -52,8 +52,8 @@ public final class SampleRuns {
                 fault(1, "partition", "partition n1,n2 | n3,n4,n5", 4, 9, true, "18,204 bytes held on 12 links", ""),
                 fault(2, "kill", "kill n4", 7, 11, true, "process 4711 is gone, 5002 answers", ""),
                 fault(3, "pause", "pause n2", 14, 19, true, "state T (stopped) read back 3 times", ""),
-                fault(4, "partition", "partition n3 | rest", 20, 24, false, "no byte was held", ""),
-                fault(5, "kill", "kill n1", 26, -1, true, "process 4712 is gone", "n1 did not come back in 10 s"),
+                fault(4, "partition", "partition n3 | rest", 20, 24, false, "0 bytes held", ""),
+                fault(5, "kill", "kill n1", 26, -1, true, "process 4712 is gone", "n1 did not restart within 10 s"),
                 new FaultWindow(
                         6,
                         "pause",
@@ -114,7 +114,7 @@ public final class SampleRuns {
                 transaction(5, 2, Type.OK, List.of(List.of("r", "x", List.of(1L)), List.of("r", "y", List.of()))));
         Evidence evidence = new Evidence(
                 "G-single-realtime",
-                "T1 did not observe T2's append to y although T2 had ended before T1 began",
+                "T1 did not observe T2's append to y although T2 completed before T1 was invoked",
                 "Let:\n  T1 = [r x [1], r y []]\n  T2 = [r x [], append y 1]\nThen:\n"
                         + "  - T1 < T2, because T1 did not observe T2's append of 1 to y.\n"
                         + "  - However, T2 < T1, because T2 completed before T1 was invoked: a contradiction!",
@@ -167,7 +167,7 @@ public final class SampleRuns {
                         List.of(
                                 CheckResult.unknown(
                                         "linearizable",
-                                        "the time of 60 s ended on key 3 after 4,000,000 configurations; 12 of 20 keys are linearizable"),
+                                        "the 60 s time limit was reached on key 3 after 4,000,000 configurations; 12 of 20 keys are linearizable"),
                                 CheckResult.unknown("broken", "the checker failed: IllegalStateException: empty graph"),
                                 statistics(history),
                                 availability(history))),
@@ -207,7 +207,7 @@ public final class SampleRuns {
                 History.of(all.subList(0, 3001)),
                 faults(),
                 null,
-                List.of("The run was cut short: the last line of history.jsonl is torn and was left out."),
+                List.of("The run was interrupted: the last line of history.jsonl is truncated and was skipped."),
                 List.of());
     }
 

@@ -47,7 +47,7 @@ class ClusterDiagramTest {
     private static final String WRONG_IN_VIEW = """
             (() => {
               const plot = document.querySelector('.cluster svg').getBoundingClientRect();
-              return [...document.querySelectorAll('.contradiction-call.wrong > *')].every(part => {
+              return [...document.querySelectorAll('.violation-call.offending > *')].every(part => {
                 const box = part.getBoundingClientRect();
                 return box.left >= plot.left && box.right <= plot.right && box.top >= plot.top && box.bottom <= plot.bottom;
               });
@@ -67,7 +67,7 @@ class ClusterDiagramTest {
                     browser.look(width, dark);
                     browser.complaints();
                     browser.open(page);
-                    browser.until("document.querySelector('.contradiction-call.wrong') !== null");
+                    browser.until("document.querySelector('.violation-call.offending') !== null");
 
                     assertThat(browser.complaints()).as("errors " + where).isEmpty();
                     assertThat(browser.ask(BROKEN).asInt())
@@ -82,12 +82,12 @@ class ClusterDiagramTest {
             assertThat(text(browser, ".cause"))
                     .isEqualTo("n3 was partitioned at 4.0 s, n1 led term 2 from 5.0 s,"
                             + " n3 served the read as leader of term 1 at 7.0 s.");
-            assertThat(text(browser, ".contradiction-call.wrong")).contains("read → 1");
-            assertThat(text(browser, ".contradiction-call:not(.wrong)")).contains("write");
-            assertThat(count(browser, ".role.deposed"))
+            assertThat(text(browser, ".violation-call.offending")).contains("read → 1");
+            assertThat(text(browser, ".violation-call:not(.offending)")).contains("write");
+            assertThat(count(browser, ".role.stale"))
                     .as("a leader that does not know")
                     .isPositive();
-            assertThat(count(browser, ".wall line"))
+            assertThat(count(browser, ".partition line"))
                     .as("a wall between n2 and n3")
                     .isPositive();
             assertThat(count(browser, ".message")).as("messages between nodes").isEqualTo(2);

@@ -113,7 +113,7 @@ class ReportPageTest {
     @Test
     void zoomsAllChartsTogether() throws IOException {
         open(staleRead(), 1280, false);
-        browser().ask("page.axis.set(page.axis.whole)"); // the initial view may be zoomed to the violation
+        browser().ask("page.axis.set(page.axis.fullRange)"); // the initial view may be zoomed to the violation
         browser().until("document.getElementById('zoom').hidden");
         String ticks =
                 "[...document.querySelectorAll('[data-chart]')].map(chart => [...chart.querySelectorAll('.tick')]"

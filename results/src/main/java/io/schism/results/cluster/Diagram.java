@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param end the end of the timeline
  * @param nodes the nodes, from top to bottom
- * @param walls the partitions
+ * @param partitions the partitions
  * @param calls the client calls, in invocation order
  * @param messages the messages between nodes, in send order
  */
-public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> calls, List<Message> messages) {
+public record Diagram(long end, List<Node> nodes, List<Wall> partitions, List<Call> calls, List<Message> messages) {
     /** The maximum number of calls drawn individually. Beyond it, calls far from notable times are only counted. */
     private static final int MOST_CALLS = 8_000;
 
@@ -35,7 +35,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
 
     public Diagram {
         nodes = List.copyOf(nodes);
-        walls = List.copyOf(walls);
+        partitions = List.copyOf(partitions);
         calls = List.copyOf(calls);
         messages = List.copyOf(messages);
     }
@@ -61,14 +61,14 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
 
     /** A labelled period. */
     @JsonFormat(shape = JsonFormat.Shape.ARRAY)
-    public record Gap(long from, long to, String words) {}
+    public record Gap(long from, long to, String label) {}
 
     /**
      * A partition: a period in which the given links are blocked.
      *
      * @param nodes the partitioned nodes
      */
-    public record Wall(long from, long to, String words, List<String> nodes, List<Link> links) {
+    public record Wall(long from, long to, String label, List<String> nodes, List<Link> links) {
         public Wall {
             nodes = List.copyOf(nodes);
             links = List.copyOf(links);
@@ -82,7 +82,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
      * @param to the response time, or -1 if there was no response
      * @param part the call's role in the violation
      */
-    public record Call(String node, long from, long to, Ending ending, String words, Part part) {}
+    public record Call(String node, long from, long to, Ending ending, String label, Part part) {}
 
     /** The role of a call in the violation. */
     public enum Part {
@@ -90,7 +90,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
         /** The call is part of the counterexample. */
         EVIDENCE,
         /** The call returned the offending response. */
-        WRONG
+        OFFENDING
     }
 
     /**
@@ -102,10 +102,10 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("end", end);
         object.put("nodes", nodes);
-        object.put("walls", walls);
-        object.put("endings", Arrays.stream(Ending.values()).map(Ending::word).toList());
+        object.put("partitions", partitions);
+        object.put("outcomes", Arrays.stream(Ending.values()).map(Ending::word).toList());
         List<long[]> whole = whole(notable);
-        object.put("whole", whole);
+        object.put("detailedRanges", whole);
         object.put(
                 "calls",
                 calls.stream()
@@ -188,7 +188,7 @@ public record Diagram(long end, List<Node> nodes, List<Wall> walls, List<Call> c
                 call.from / 1000,
                 call.to < 0 ? -1 : call.to / 1000,
                 call.ending.ordinal(),
-                call.words,
+                call.label,
                 call.part.ordinal());
     }
 

@@ -40,7 +40,7 @@ final class Picture {
     private record Bar(String kind, String x, int y, String width, int height) {}
 
     /** A text label. */
-    private record Label(String kind, String x, int y, String anchor, String words) {}
+    private record Label(String kind, String x, int y, String anchor, String text) {}
 
     /** The template's model. */
     private record Model(int width, int height, List<Bar> bars, List<Label> labels) {}
@@ -60,13 +60,13 @@ final class Picture {
         for (int tick = 0; tick <= TICKS; tick++) {
             long moment = from + (to - from) * tick / TICKS;
             bars.add(0, new Bar("axis", number(x(moment)), 0, "1", bottom));
-            String words = String.format(Locale.ROOT, to - from < 1_000_000_000 ? "%.3f s" : "%.1f s", moment / 1e9);
+            String text = String.format(Locale.ROOT, to - from < 1_000_000_000 ? "%.3f s" : "%.1f s", moment / 1e9);
             labels.add(new Label(
                     "time",
                     number(x(moment)),
                     bottom + 14,
                     tick == 0 ? "start" : tick == TICKS ? "end" : "middle",
-                    words));
+                    text));
         }
     }
 
@@ -76,17 +76,17 @@ final class Picture {
                 .filter(call -> call.part() != Part.NONE && call.node().equals(node.name()))
                 .toList();
         int line = top + ROW + calls.size() * ROW;
-        for (Wall wall : diagram.walls()) {
-            if (wall.nodes().contains(node.name())
-                    && wall.nodes().size() < diagram.nodes().size()) {
-                hit("cut", wall.from(), wall.to(), wall.words(), top, line - top);
+        for (Wall partition : diagram.partitions()) {
+            if (partition.nodes().contains(node.name())
+                    && partition.nodes().size() < diagram.nodes().size()) {
+                hit("partition", partition.from(), partition.to(), partition.label(), top, line - top);
             }
         }
         for (Gap gap : node.gaps()) {
-            hit("gap", gap.from(), gap.to(), gap.words(), top, line - top);
+            hit("gap", gap.from(), gap.to(), gap.label(), top, line - top);
         }
         for (Gap clock : node.clocks()) {
-            hit("gap", clock.from(), clock.to(), clock.words(), top, line - top);
+            hit("gap", clock.from(), clock.to(), clock.label(), top, line - top);
         }
         int row = top + ROW;
         for (Call call : calls) {
@@ -98,36 +98,36 @@ final class Picture {
         for (Span span : node.roles()) {
             if (span.role() == Role.LEADER && seen(span.from(), span.to())) {
                 bar("leader", span.from(), span.to(), line - 3, 8);
-                words("time", x(span.from()), x(span.from()), line + ROW - 2, "leader, term " + span.term());
+                addLabel("time", x(span.from()), x(span.from()), line + ROW - 2, "leader, term " + span.term());
             }
         }
         return line + ROW;
     }
 
-    private void hit(String kind, long begin, long end, String words, int y, int height) {
+    private void hit(String kind, long begin, long end, String text, int y, int height) {
         if (seen(begin, end)) {
             bar(kind, begin, end, y, height);
-            words("time", x(begin), x(begin), y + 13, words);
+            addLabel("time", x(begin), x(begin), y + 13, text);
         }
     }
 
     private void call(Call call, int y) {
-        String kind = call.part() == Part.WRONG ? "wrong" : "call";
+        String kind = call.part() == Part.OFFENDING ? "offending" : "call";
         long end = call.to() < 0 ? to : call.to();
         bar(kind, call.from(), end, y + 2, ROW - 5);
-        words(
+        addLabel(
                 kind,
                 x(call.from()),
                 Math.max(x(end), x(call.from()) + THINNEST),
                 y + 13,
-                (kind.equals("wrong") ? "✗ " : "") + call.words());
+                (kind.equals("offending") ? "✗ " : "") + call.label());
     }
 
     /** Adds a label after its bar, or before it if there is more room there, truncated to fit. */
-    private void words(String kind, double begin, double end, int y, String words) {
-        boolean after = end + words.length() * CHARACTER < RIGHT || RIGHT - end > begin - LEFT;
+    private void addLabel(String kind, double begin, double end, int y, String text) {
+        boolean after = end + text.length() * CHARACTER < RIGHT || RIGHT - end > begin - LEFT;
         int fit = (int) ((after ? RIGHT - end : begin - LEFT) / CHARACTER);
-        String shown = words.length() <= fit ? words : words.substring(0, Math.max(0, fit - 1)) + "…";
+        String shown = text.length() <= fit ? text : text.substring(0, Math.max(0, fit - 1)) + "…";
         labels.add(new Label(
                 kind,
                 number(after ? end + 5 : begin - 5),

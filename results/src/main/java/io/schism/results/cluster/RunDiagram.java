@@ -251,7 +251,7 @@ public final class RunDiagram {
         return contradiction != null
                         && contradiction.wrong().invocation().index()
                                 == evidence.invocation().index()
-                ? Part.WRONG
+                ? Part.OFFENDING
                 : Part.EVIDENCE;
     }
 }

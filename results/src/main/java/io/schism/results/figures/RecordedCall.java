@@ -32,9 +32,9 @@ public record RecordedCall(Operation invocation, @Nullable Operation completion)
         /** {@code ok}: the call took effect. */
         OK("ok", "ok"),
         /** {@code fail}: a precondition failed, for example in a compare-and-set that found a different value. */
-        REFUSED("refused", "precondition failed"),
+        REFUSED("precondition", "precondition failed"),
         /** {@code fail}: no node processed the call, for example because the connection was refused. */
-        UNSERVED("unserved", "unavailable"),
+        UNSERVED("unavailable", "unavailable"),
         /** {@code info}, or never completed: the call may take effect at any later time, or never. */
         UNKNOWN("info", "indeterminate");
 

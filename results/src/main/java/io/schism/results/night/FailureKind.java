@@ -88,7 +88,7 @@ record FailureKind(
     }
 
     /** Describes the known bug and its workaround. */
-    String known() {
+    String knownBugNote() {
         NightRun.Explanation known = clearest.explanation();
         return "This is the known bug " + known.bug() + (accepted ? ", which nightly.yaml accepts" : "") + ": "
                 + known.why() + ". To avoid it, " + known.mend() + ". See docs/reference/bugs.md#" + known.bug() + ".";

@@ -215,7 +215,7 @@ public final class NightReport {
     }
 
     /** Inconclusive runs with the same reason. */
-    record Doubt(String reason, long times, String target, String report) {}
+    record Doubt(String reason, long count, String target, String report) {}
 
     List<Doubt> inconclusiveGroups() {
         // Group reasons that differ only in their numbers.
@@ -228,37 +228,37 @@ public final class NightReport {
                         same.size(),
                         same.get(0).workload() + " on " + same.get(0).place(),
                         report(same.get(0))))
-                .sorted(Comparator.comparingLong(Doubt::times).reversed())
+                .sorted(Comparator.comparingLong(Doubt::count).reversed())
                 .toList();
     }
 
     /** A coverage item, with its total count and the number of runs in which it occurred. */
-    record Exposure(String item, long times, long runs) {}
+    record Exposure(String item, long count, long runs) {}
 
     /** Returns the coverage summed over all runs, most frequent item first. */
     List<Exposure> coverageRows() {
         Map<String, List<Double>> counted = new TreeMap<>();
         runs.forEach(run -> run.figures()
-                .forEach((name, times) -> NightRun.coverage(name)
+                .forEach((name, count) -> NightRun.coverage(name)
                         .ifPresent(item -> counted.computeIfAbsent(item.label(), key -> new ArrayList<>())
-                                .add(times))));
+                                .add(count))));
         return counted.entrySet().stream()
                 .map(entry -> new Exposure(
                         entry.getKey(),
                         entry.getValue().stream().mapToLong(Double::longValue).sum(),
-                        entry.getValue().stream().filter(times -> times > 0).count()))
-                .sorted(Comparator.comparingLong(Exposure::times).reversed())
+                        entry.getValue().stream().filter(count -> count > 0).count()))
+                .sorted(Comparator.comparingLong(Exposure::count).reversed())
                 .toList();
     }
 
     /** A row in the table of all runs. */
     record Line(
-            String clock,
+            String started,
             String verdict,
             String chip,
-            String what,
+            String description,
             String faults,
-            String took,
+            String duration,
             String reason,
             String report) {
         static Line of(NightRun run) {
@@ -278,7 +278,7 @@ public final class NightReport {
 
     /** Returns {@code night.html}, a self-contained page. */
     public String html() {
-        return Page.plain("Nightly campaign " + day + ": " + verdict().word(), "night", this);
+        return Page.plain("Nightly campaign " + day + ": " + verdict().word(), "campaign", this);
     }
 
     String verdictId() {

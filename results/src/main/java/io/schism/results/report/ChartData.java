@@ -148,7 +148,7 @@ final class ChartData {
             int[] answered = counts(own.stream().filter(RecordedCall::answered).toList());
             int[] other = new int[all.length];
             Arrays.setAll(other, i -> all[i] - answered[i]);
-            nodes.add(Map.of("name", node, "answered", answered, "other", other));
+            nodes.add(Map.of("name", node, "served", answered, "notServed", other));
         }
         return nodes;
     }
@@ -160,7 +160,7 @@ final class ChartData {
         object.put("start", window.begun());
         Long healed = window.healed();
         object.put("stop", healed == null ? -1 : healed);
-        object.put("proven", window.proven());
+        object.put("verified", window.proven());
         object.put("evidence", window.evidence());
         return object;
     }

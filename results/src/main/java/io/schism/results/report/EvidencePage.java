@@ -54,6 +54,6 @@ public final class EvidencePage {
             String subheading,
             EvidenceSections evidence,
             List<CheckerSection> checkers,
-            List<Tables.Figures> figures,
+            List<Tables.Figures> metrics,
             String command) {}
 }

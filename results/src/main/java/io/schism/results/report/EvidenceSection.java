@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  * The template model for one piece of evidence. Components that do not apply are empty.
  *
  * @param anchor the element id in the page
- * @param folded whether the section is collapsed, because an earlier one is from the same checker
+ * @param collapsed whether the section is collapsed, because an earlier one is from the same checker
  * @param checker the checker that found the violation
  * @param title the anomaly's name
  * @param message the violation in one sentence, without the anomaly's name
  * @param explanation the full explanation, if it adds to the message
- * @param facts the checker's other details
+ * @param details the checker's other details
  * @param image the checker's own diagram as a data URI
  * @param imageError the reason that this diagram is missing
  * @param timeline the id of the timeline of the operations involved
@@ -39,17 +39,17 @@ import org.jspecify.annotations.Nullable;
  * @param omittedOperations the number of operations omitted from the table
  * @param surroundings the id of the timeline of the surrounding operations
  * @param surroundingsCaption the caption of that timeline
- * @param lines the history indices of the evidence
+ * @param indices the history indices of the evidence
  * @param moment the time of the violation in nanoseconds since the start of the run, or -1 if unknown
  */
 record EvidenceSection(
         String anchor,
-        boolean folded,
+        boolean collapsed,
         String checker,
         String title,
         String message,
         String explanation,
-        DetailTree facts,
+        DetailTree details,
         String image,
         String imageError,
         String timeline,
@@ -58,7 +58,7 @@ record EvidenceSection(
         String omittedOperations,
         String surroundings,
         String surroundingsCaption,
-        String lines,
+        String indices,
         long moment) {
     private static final Pattern ANOMALY_NAME = Pattern.compile("([A-Z][^:.]{1,60}): ");
     private static final int MOST_CALLS = 300;
@@ -67,13 +67,13 @@ record EvidenceSection(
     private static final int MOST_STATES = 4;
 
     /** Returns whether the checker reported other details. */
-    boolean hasFacts() {
-        return facts.object();
+    boolean hasDetails() {
+        return details.object();
     }
 
     /** Returns whether the details merely repeat the message and the timeline, and can be collapsed. */
-    boolean minor() {
-        return facts.branches().stream().noneMatch(branch -> branch.tree().table());
+    boolean redundantDetails() {
+        return details.branches().stream().noneMatch(branch -> branch.tree().table());
     }
 
     /** Returns false if the evidence comes from other observations than the history. */
@@ -91,7 +91,7 @@ record EvidenceSection(
     /** Creates the section and adds its drawings to {@code drawings}, by id. */
     static EvidenceSection of(
             int number,
-            boolean folded,
+            boolean collapsed,
             CheckResult checker,
             Evidence evidence,
             Context context,
@@ -118,12 +118,12 @@ record EvidenceSection(
         String image = svg == null ? "" : SvgImage.address(svg).orElse("");
         return new EvidenceSection(
                 "evidence-section-" + number,
-                folded,
+                collapsed,
                 checker.checker(),
                 heading(evidence),
                 withoutTitle(evidence),
                 explanation(evidence),
-                DetailTree.of(facts(evidence)),
+                DetailTree.of(details(evidence)),
                 image,
                 svg != null && image.isEmpty() ? "The diagram is too large for this page; see verdict.json." : "",
                 timeline,
@@ -132,7 +132,7 @@ record EvidenceSection(
                 drawn.size() < calls.size() ? Amounts.count(calls.size() - drawn.size(), "more operation") : "",
                 surroundings,
                 surroundingsCaption(core, around),
-                lines(calls),
+                indices(calls),
                 evidence.completedAt().orElse(-1));
     }
 
@@ -157,9 +157,9 @@ record EvidenceSection(
     }
 
     /** Returns the details that the timelines do not show. */
-    private static Map<String, @Nullable Object> facts(Evidence evidence) {
-        Map<String, @Nullable Object> facts = new LinkedHashMap<>(evidence.details());
-        facts.keySet()
+    private static Map<String, @Nullable Object> details(Evidence evidence) {
+        Map<String, @Nullable Object> details = new LinkedHashMap<>(evidence.details());
+        details.keySet()
                 .removeAll(List.of(
                         "paths",
                         "failing",
@@ -168,15 +168,15 @@ record EvidenceSection(
                         "operationsBefore",
                         "confirmed",
                         "transactions"));
-        if (facts.get("lastState") instanceof List<?> states && states.size() > MOST_STATES) {
+        if (details.get("lastState") instanceof List<?> states && states.size() > MOST_STATES) {
             List<Object> shown = new ArrayList<>(states.subList(0, MOST_STATES));
             shown.add("and " + (states.size() - MOST_STATES) + " more");
-            facts.put("lastState", shown);
+            details.put("lastState", shown);
         }
-        if (facts.get("key") == null) {
-            facts.remove("key");
+        if (details.get("key") == null) {
+            details.remove("key");
         }
-        return facts;
+        return details;
     }
 
     /** Returns the message without a leading anomaly name that would repeat the section's title. */
@@ -224,7 +224,7 @@ record EvidenceSection(
                 + "; the evidence is marked.";
     }
 
-    private static String lines(List<RecordedCall> calls) {
+    private static String indices(List<RecordedCall> calls) {
         List<String> indices = new ArrayList<>();
         for (RecordedCall call : calls) {
             indices.add(String.valueOf(call.invocation().index()));

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The evidence for a verdict, limited to a readable amount that fits in a 2 MB page.
  *
  * @param sections the sections shown
- * @param leftOut a sentence that counts the omitted evidence; empty if there is none
+ * @param omittedNote a sentence that counts the omitted evidence; empty if there is none
  * @param drawings the timeline data, by id
  */
-record EvidenceSections(List<EvidenceSection> sections, String leftOut, Map<String, Object> drawings) {
+record EvidenceSections(List<EvidenceSection> sections, String omittedNote, Map<String, Object> drawings) {
     private static final int MOST = 12;
     private static final int MOST_OF_ONE_KIND = 3;
     private static final int MOST_IMAGES = 700_000;
@@ -41,27 +41,27 @@ record EvidenceSections(List<EvidenceSection> sections, String leftOut, Map<Stri
         List<EvidenceSection> sections = new ArrayList<>();
         Map<String, Integer> shown = new LinkedHashMap<>();
         int images = 0;
-        long leftOut = 0;
+        long omitted = 0;
         for (Found found : found(Headline.checkers(result))) {
             String kind = found.checker().checker() + "/" + found.evidence().title();
             int before = shown.merge(kind, 1, Integer::sum);
             String drawing = found.evidence().drawing();
             int size = drawing == null ? 0 : drawing.length() / 3 * 4;
             if (sections.size() >= MOST || before > MOST_OF_ONE_KIND || images + size > MOST_IMAGES) {
-                leftOut++;
+                omitted++;
                 continue;
             }
             images += size;
             // One checker's violations usually share a cause, so expand only the first.
-            boolean folded = sections.stream()
+            boolean collapsed = sections.stream()
                     .anyMatch(
                             section -> section.checker().equals(found.checker().checker()));
             sections.add(EvidenceSection.of(
-                    sections.size() + 1, folded, found.checker(), found.evidence(), context, drawings));
+                    sections.size() + 1, collapsed, found.checker(), found.evidence(), context, drawings));
         }
-        String words = leftOut == 0
+        String words = omitted == 0
                 ? ""
-                : Amounts.count(leftOut, "more piece") + " of evidence " + (leftOut == 1 ? "is" : "are")
+                : Amounts.count(omitted, "more piece") + " of evidence " + (omitted == 1 ? "is" : "are")
                         + " not shown; see verdict.json.";
         return new EvidenceSections(sections, words, drawings);
     }

@@ -136,7 +136,7 @@ public final class Report {
             String sampled,
             boolean nodeChart,
             List<Tables.Fault> faults,
-            List<Tables.Figures> figures,
+            List<Tables.Figures> metrics,
             List<Tables.Errors> errors,
             List<String> nodes,
             List<Tables.Gaps> gaps,

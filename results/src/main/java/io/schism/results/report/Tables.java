@@ -43,7 +43,7 @@ final class Tables {
     record Call(
             String index,
             String process,
-            String what,
+            String description,
             String outcome,
             String outcomeLabel,
             String invoked,
@@ -74,8 +74,8 @@ final class Tables {
             String f,
             String total,
             String ok,
-            String refused,
-            String unserved,
+            String preconditionFailed,
+            String unavailable,
             String info,
             String p50,
             String p95,
@@ -108,7 +108,7 @@ final class Tables {
     }
 
     /** One kind of error; {@code byNode} has a cell per node. */
-    record Errors(String kind, String chip, String ending, List<String> byNode, String total) {
+    record Errors(String kind, String chip, String outcome, List<String> byNode, String total) {
         private static final int MOST = 15;
 
         static List<Errors> of(List<ErrorFigures> errors) {
@@ -131,14 +131,14 @@ final class Tables {
             long id,
             String name,
             String planned,
-            String begun,
+            String started,
             String healed,
-            String lasted,
+            String duration,
             String injection,
             String readDowntime,
             String writeDowntime,
             String recovery,
-            String serving,
+            String nodeRecovery,
             String chip,
             String verification,
             String evidence,

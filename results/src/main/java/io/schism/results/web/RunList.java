@@ -33,27 +33,27 @@ final class RunList {
 
     private RunList() {}
 
-    static String html(List<RunSummary> runs, List<NightFolder> nights, RequestTarget query) {
-        List<RunSummary> chosen = chosen(runs, query);
-        int from = Math.min((query.page() - 1) * ON_A_PAGE, chosen.size());
-        int to = Math.min(from + ON_A_PAGE, chosen.size());
+    static String html(List<RunSummary> runs, List<NightFolder> campaigns, RequestTarget query) {
+        List<RunSummary> matching = matching(runs, query);
+        int from = Math.min((query.page() - 1) * ON_A_PAGE, matching.size());
+        int to = Math.min(from + ON_A_PAGE, matching.size());
         Model model = new Model(
-                nights.stream().limit(NIGHTS).map(NightFolder::day).toList(),
+                campaigns.stream().limit(NIGHTS).map(NightFolder::day).toList(),
                 query.first("text"),
                 choices(List.of("valid", "invalid", "unknown", "none"), query.first("verdict")),
                 choices(names(runs, RunInfo::workload), query.first("workload")),
                 choices(names(runs, RunInfo::system), query.first("system")),
-                chosen.subList(from, to).stream().map(RunList::line).toList(),
-                chosen.isEmpty() ? "" : (from + 1) + " to " + to + " of " + chosen.size(),
+                matching.subList(from, to).stream().map(RunList::line).toList(),
+                matching.isEmpty() ? "" : (from + 1) + " to " + to + " of " + matching.size(),
                 from > 0 ? page(query, query.page() - 1) : "",
-                to < chosen.size() ? page(query, query.page() + 1) : "",
+                to < matching.size() ? page(query, query.page() + 1) : "",
                 runs.isEmpty());
         return Page.plain("runs", "runs", model);
     }
 
     static List<Map<String, @Nullable Object>> json(List<RunSummary> runs, RequestTarget query) {
         List<Map<String, @Nullable Object>> list = new ArrayList<>();
-        for (RunSummary run : chosen(runs, query)) {
+        for (RunSummary run : matching(runs, query)) {
             Map<String, @Nullable Object> object = new LinkedHashMap<>();
             RunInfo info = run.info();
             Verdict verdict = run.verdict();
@@ -70,7 +70,7 @@ final class RunList {
         return list;
     }
 
-    private static List<RunSummary> chosen(List<RunSummary> runs, RequestTarget query) {
+    private static List<RunSummary> matching(List<RunSummary> runs, RequestTarget query) {
         String text = query.first("text").toLowerCase(Locale.ROOT);
         return runs.stream()
                 .filter(run -> fits(query.first("verdict"), word(run)))
@@ -110,8 +110,10 @@ final class RunList {
                 .toList();
     }
 
-    private static List<Choice> choices(List<String> names, String chosen) {
-        return names.stream().map(name -> new Choice(name, name.equals(chosen))).toList();
+    private static List<Choice> choices(List<String> names, String selected) {
+        return names.stream()
+                .map(name -> new Choice(name, name.equals(selected)))
+                .toList();
     }
 
     private static Line line(RunSummary run) {
@@ -153,7 +155,7 @@ final class RunList {
         return address.toString();
     }
 
-    private record Choice(String name, boolean chosen) {}
+    private record Choice(String name, boolean selected) {}
 
     private record Line(
             String id,
@@ -167,7 +169,7 @@ final class RunList {
             boolean report) {}
 
     private record Model(
-            List<String> nights,
+            List<String> campaigns,
             String text,
             List<Choice> verdicts,
             List<Choice> workloads,

@@ -3,9 +3,9 @@
   "use strict";
   const data = page.data.charts;
   const ROW = 15;
-  const ENDINGS = { ok: "ok", refused: "precondition failed", unserved: "unavailable", info: "indeterminate" };
-  const OUTCOMES = Object.keys(ENDINGS);
-  const GLYPHS = { ok: "h0", refused: "m-3,0a3,3 0 1 0 6,0a3,3 0 1 0 -6,0", unserved: "m-3,-3l6,6m0,-6l-6,6", info: "m0,-4l4,7h-8z" };
+  const OUTCOME_LABELS = { ok: "ok", precondition: "precondition failed", unavailable: "unavailable", info: "indeterminate" };
+  const OUTCOMES = Object.keys(OUTCOME_LABELS);
+  const GLYPHS = { ok: "h0", precondition: "m-3,0a3,3 0 1 0 6,0a3,3 0 1 0 -6,0", unavailable: "m-3,-3l6,6m0,-6l-6,6", info: "m0,-4l4,7h-8z" };
 
   /** Draws a chart's frame: the time axis, one row per fault family above the plot, and the fault shading. */
   function frame(element, x, width, plotHeight) {
@@ -19,12 +19,12 @@
       .attr("y", 4 + (i + 1) * ROW - 4).attr("text-anchor", "end").text(family));
     data.faults.filter(fault => fault.start < last && (fault.stop < 0 || fault.stop > first)).forEach(fault => {
       const from = x(fault.start), to = fault.stop < 0 ? right : x(fault.stop);
-      const words = fault.name + "\n" + page.moment(fault.start) + " to " + (fault.stop < 0 ? "the end, never healed" : page.moment(fault.stop))
-        + "\n" + (fault.proven ? fault.evidence : "not verified");
+      const description = fault.name + "\n" + page.formatTime(fault.start) + " to " + (fault.stop < 0 ? "the end, never healed" : page.formatTime(fault.stop))
+        + "\n" + (fault.verified ? fault.evidence : "not verified");
       plot.append("rect").attr("class", "fault-band").attr("x", from).attr("y", top).attr("width", Math.max(1, to - from)).attr("height", plotHeight);
-      plot.append("rect").attr("class", "fault-bar" + (fault.proven ? "" : " unproven")).attr("x", from)
+      plot.append("rect").attr("class", "fault-bar" + (fault.verified ? "" : " unverified")).attr("x", from)
         .attr("y", 4 + families.indexOf(fault.family) * ROW + 2).attr("width", Math.max(2, to - from)).attr("height", ROW - 4)
-        .on("pointermove", event => page.show(words, event.clientX, event.clientY)).on("pointerleave", page.hide);
+        .on("pointermove", event => page.show(description, event.clientX, event.clientY)).on("pointerleave", page.hide);
     });
     svg.append("g").attr("class", "axis").attr("transform", "translate(0," + (top + plotHeight) + ")")
       .call(d3.axisBottom(x).ticks(width / 110).tickFormat(nanos => +(nanos / 1e9).toFixed(6) + " s"));
@@ -47,28 +47,28 @@
     const [low, high] = d3.extent(points, point => point.micros);
     const y = d3.scaleLog([low * 0.9, Math.max(high, low * 10) * 1.1], [f.bottom, f.top]);
     leftAxis(f, d3.axisLeft(y).ticks(6, "").tickFormat(micros => Number.isInteger(Math.log10(micros)) ? page.duration(micros * 1e3) : ""));
-    const place = point => [f.x(point.at), y(point.micros)];
+    const coordinates = point => [f.x(point.at), y(point.micros)];
     for (const outcome of OUTCOMES) {
       const path = points.filter(point => point.outcome === outcome)
-        .map(point => "M" + place(point).map(v => v.toFixed(1)) + GLYPHS[outcome]).join("");
+        .map(point => "M" + coordinates(point).map(v => v.toFixed(1)) + GLYPHS[outcome]).join("");
       f.plot.append("path").attr("class", "points " + outcome).attr("d", path);
     }
     // Break the step line at gaps: a line through an outage would suggest operations that did not occur.
     ["p50", "p95", "p99"].forEach((name, i) => {
-      const stairs = data.quantiles.map((q, at) => {
+      const steps = data.quantiles.map((q, at) => {
         const joined = at > 0 && data.quantiles[at - 1][0] === q[0] - 1;
         return (joined ? "L" : "M") + f.x(q[0] * data.interval) + "," + y(Math.max(1, q[i + 1])) + "H" + f.x((q[0] + 1) * data.interval);
       });
-      f.plot.append("path").attr("class", "quantile " + name).attr("d", stairs.join(""));
+      f.plot.append("path").attr("class", "quantile " + name).attr("d", steps.join(""));
     });
-    const finder = d3.Delaunay.from(points, point => place(point)[0], point => place(point)[1]);
+    const finder = d3.Delaunay.from(points, point => coordinates(point)[0], point => coordinates(point)[1]);
     f.svg.on("pointermove", event => {
       if (event.target.classList.contains("fault-bar")) {
         return;
       }
       const [px, py] = d3.pointer(event), point = points[finder.find(px, py)];
-      if (point && f.x(point.at) >= f.left && Math.hypot(place(point)[0] - px, place(point)[1] - py) < 14) {
-        page.show(point.f + ", " + ENDINGS[point.outcome] + ", " + page.duration(point.micros * 1e3) + "\nat " + page.moment(point.at)
+      if (point && f.x(point.at) >= f.left && Math.hypot(coordinates(point)[0] - px, coordinates(point)[1] - py) < 14) {
+        page.show(point.f + ", " + OUTCOME_LABELS[point.outcome] + ", " + page.duration(point.micros * 1e3) + "\nat " + page.formatTime(point.at)
           + ", process " + point.process, event.clientX, event.clientY);
       } else {
         page.hide();
@@ -90,20 +90,20 @@
   }
 
   function rate(element, x, width) {
-    const f = frame(element, x, width, 180), shown = columns(x);
-    const most = d3.max(OUTCOMES, outcome => d3.max(shown, column => column.perSecond(data.rate[outcome])));
-    const y = d3.scaleLinear([0, most || 1], [f.bottom, f.top]).nice();
+    const f = frame(element, x, width, 180), visibleColumns = columns(x);
+    const maxRate = d3.max(OUTCOMES, outcome => d3.max(visibleColumns, column => column.perSecond(data.rate[outcome])));
+    const y = d3.scaleLinear([0, maxRate || 1], [f.bottom, f.top]).nice();
     leftAxis(f, d3.axisLeft(y).ticks(5).tickFormat(value => value + "/s"));
-    const stairs = counts => shown.flatMap(column => [column.from, column.to].map(at => [f.x(at), y(column.perSecond(counts))]));
-    f.plot.append("path").attr("class", "area").attr("d", d3.area(p => p[0], f.bottom, p => p[1])(stairs(data.rate.ok)));
+    const steps = counts => visibleColumns.flatMap(column => [column.from, column.to].map(at => [f.x(at), y(column.perSecond(counts))]));
+    f.plot.append("path").attr("class", "area").attr("d", d3.area(p => p[0], f.bottom, p => p[1])(steps(data.rate.ok)));
     for (const outcome of OUTCOMES) {
-      f.plot.append("path").attr("class", "rate " + outcome).attr("d", d3.line()(stairs(data.rate[outcome])));
+      f.plot.append("path").attr("class", "rate " + outcome).attr("d", d3.line()(steps(data.rate[outcome])));
     }
     f.svg.on("pointermove", event => {
-      const at = f.x.invert(d3.pointer(event)[0]), column = shown.find(column => column.from <= at && at < column.to);
+      const at = f.x.invert(d3.pointer(event)[0]), column = visibleColumns.find(column => column.from <= at && at < column.to);
       if (column && !event.target.classList.contains("fault-bar")) {
-        page.show(page.moment(column.from) + " to " + page.moment(column.to) + "\n"
-          + OUTCOMES.map(outcome => column.sum(data.rate[outcome]) + " " + ENDINGS[outcome]).join(", "), event.clientX, event.clientY);
+        page.show(page.formatTime(column.from) + " to " + page.formatTime(column.to) + "\n"
+          + OUTCOMES.map(outcome => column.sum(data.rate[outcome]) + " " + OUTCOME_LABELS[outcome]).join(", "), event.clientX, event.clientY);
       }
     }).on("pointerleave", page.hide);
     f.svg.attr("aria-label", "Operations per second over time, by outcome");
@@ -111,18 +111,18 @@
   }
 
   function nodes(element, x, width) {
-    const row = 24, f = frame(element, x, width, data.nodes.length * row), shown = columns(x);
-    const most = d3.max(data.nodes, node => d3.max(shown, column => column.sum(node.answered))) || 1;
+    const row = 24, f = frame(element, x, width, data.nodes.length * row), visibleColumns = columns(x);
+    const maxServed = d3.max(data.nodes, node => d3.max(visibleColumns, column => column.sum(node.served))) || 1;
     data.nodes.forEach((node, line) => {
       f.svg.append("text").attr("x", f.left - 8).attr("y", f.top + line * row + 16).attr("text-anchor", "end").text(node.name);
-      for (const column of shown) {
-        const answered = column.sum(node.answered), other = column.sum(node.other), from = f.x(column.from);
-        const kind = answered > 0 ? "some" : other > 0 ? "none" : "empty";
+      for (const column of visibleColumns) {
+        const served = column.sum(node.served), notServed = column.sum(node.notServed), from = f.x(column.from);
+        const kind = served > 0 ? "served" : notServed > 0 ? "not-served" : "empty";
         f.plot.append("rect").attr("class", "cell " + kind).attr("x", from).attr("y", f.top + line * row + 3)
           .attr("width", Math.max(0.5, f.x(column.to) - from - 0.5)).attr("height", row - 6)
-          .attr("opacity", kind === "some" ? 0.25 + 0.75 * answered / most : 0.8)
-          .on("pointermove", event => page.show(node.name + ", " + page.moment(column.from) + "\n" + answered + " served, "
-            + other + " not served", event.clientX, event.clientY))
+          .attr("opacity", kind === "served" ? 0.25 + 0.75 * served / maxServed : 0.8)
+          .on("pointermove", event => page.show(node.name + ", " + page.formatTime(column.from) + "\n" + served + " served, "
+            + notServed + " not served", event.clientX, event.clientY))
           .on("pointerleave", page.hide);
       }
     });

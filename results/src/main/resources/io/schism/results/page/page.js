@@ -27,7 +27,7 @@ const page = (() => {
     return (size === 1 ? nanos : Number((nanos / size).toPrecision(3))) + " " + unit;
   }
 
-  function moment(nanos) {
+  function formatTime(nanos) {
     return (nanos / 1e9).toFixed(3) + " s";
   }
 
@@ -35,10 +35,10 @@ const page = (() => {
   function responsive(element, draw) {
     let width = 0;
     const redraw = () => {
-      const now = Math.floor(element.clientWidth);
-      if (now > 0 && now !== width) {
-        width = now;
-        draw(now);
+      const newWidth = Math.floor(element.clientWidth);
+      if (newWidth > 0 && newWidth !== width) {
+        width = newWidth;
+        draw(newWidth);
       }
     };
     new ResizeObserver(redraw).observe(element);
@@ -51,31 +51,31 @@ const page = (() => {
    */
   const axis = (() => {
     const { end, marks } = data.axis || { end: 1, marks: [] };
-    const LEFT = 84, RIGHT = 18, SHORTEST = 1e6, LONGEST = Math.max(end, SHORTEST);
-    const whole = [0, LONGEST], changed = [], moved = [];
-    let domain = whole, scheduled = false;
+    const LEFT = 84, RIGHT = 18, MIN_RANGE = 1e6, MAX_RANGE = Math.max(end, MIN_RANGE);
+    const fullRange = [0, MAX_RANGE], changeListeners = [], cursorListeners = [];
+    let domain = fullRange, scheduled = false;
 
     /** Sets the visible range, clamped to the run. */
     function set([from, to]) {
-      const length = Math.max(SHORTEST, Math.min(to - from, LONGEST));
-      const start = Math.max(0, Math.min(from, LONGEST - length));
+      const length = Math.max(MIN_RANGE, Math.min(to - from, MAX_RANGE));
+      const start = Math.max(0, Math.min(from, MAX_RANGE - length));
       domain = [start, start + length];
       if (!scheduled) {
         scheduled = true;
         requestAnimationFrame(() => {
           scheduled = false;
-          changed.forEach(listener => listener(domain));
+          changeListeners.forEach(listener => listener(domain));
         });
       }
     }
 
     /** Zooms in (factor below 1) or out around a fixed point in time. */
-    function zoom(factor, around) {
-      set([around - (around - domain[0]) * factor, around + (domain[1] - around) * factor]);
+    function zoom(factor, center) {
+      set([center - (center - domain[0]) * factor, center + (domain[1] - center) * factor]);
     }
 
     function cursor(nanos) {
-      moved.forEach(listener => listener(nanos));
+      cursorListeners.forEach(listener => listener(nanos));
     }
 
     /**
@@ -91,39 +91,39 @@ const page = (() => {
         plot = draw(x, width);
         const layer = plot.svg.append("g").attr("class", "over");
         marks.filter(at => at >= domain[0] && at <= domain[1]).forEach(at =>
-          layer.append("line").attr("class", "moment").attr("x1", x(at)).attr("x2", x(at)).attr("y1", plot.top).attr("y2", plot.bottom));
+          layer.append("line").attr("class", "violation-marker").attr("x1", x(at)).attr("x2", x(at)).attr("y1", plot.top).attr("y2", plot.bottom));
         line = layer.append("g").attr("class", "cross-hair").attr("visibility", "hidden");
         line.append("line").attr("y1", plot.top).attr("y2", plot.bottom);
         line.append("text").attr("y", plot.bottom + 18).attr("text-anchor", "middle");
       };
-      const inside = event => Math.max(LEFT, Math.min(event.clientX - element.getBoundingClientRect().left, width - RIGHT));
-      changed.push(() => width && redraw());
-      moved.push(nanos => {
+      const pointerX = event => Math.max(LEFT, Math.min(event.clientX - element.getBoundingClientRect().left, width - RIGHT));
+      changeListeners.push(() => width && redraw());
+      cursorListeners.push(nanos => {
         if (line) {
-          const shown = nanos !== null && nanos >= domain[0] && nanos <= domain[1];
-          line.attr("visibility", shown ? null : "hidden").attr("transform", "translate(" + (shown ? x(nanos) : 0) + ",0)");
-          line.select("text").text(shown ? moment(nanos) : "");
+          const visible = nanos !== null && nanos >= domain[0] && nanos <= domain[1];
+          line.attr("visibility", visible ? null : "hidden").attr("transform", "translate(" + (visible ? x(nanos) : 0) + ",0)");
+          line.select("text").text(visible ? formatTime(nanos) : "");
         }
       });
       element.classList.add("timed");
       element.tabIndex = 0;
       element.addEventListener("pointerdown", event => {
-        drag = event.button === 0 ? { from: inside(event), selection: null } : null;
+        drag = event.button === 0 ? { from: pointerX(event), selection: null } : null;
       });
       element.addEventListener("pointermove", event => {
-        const now = inside(event);
-        cursor(x.invert(now));
-        if (drag && !drag.selection && Math.abs(now - drag.from) > 6) {
+        const currentX = pointerX(event);
+        cursor(x.invert(currentX));
+        if (drag && !drag.selection && Math.abs(currentX - drag.from) > 6) {
           element.setPointerCapture(event.pointerId);
           drag.selection = plot.svg.append("rect").attr("class", "selection").attr("y", plot.top).attr("height", plot.bottom - plot.top);
         }
         if (drag && drag.selection) {
-          drag.selection.attr("x", Math.min(now, drag.from)).attr("width", Math.abs(now - drag.from));
+          drag.selection.attr("x", Math.min(currentX, drag.from)).attr("width", Math.abs(currentX - drag.from));
         }
       });
       element.addEventListener("pointerup", event => {
         if (drag && drag.selection) {
-          set([drag.from, inside(event)].sort((a, b) => a - b).map(x.invert));
+          set([drag.from, pointerX(event)].sort((a, b) => a - b).map(x.invert));
         }
         drag = null;
       });
@@ -132,66 +132,66 @@ const page = (() => {
         redraw();
       });
       element.addEventListener("pointerleave", () => cursor(null));
-      element.addEventListener("dblclick", () => set(whole));
+      element.addEventListener("dblclick", () => set(fullRange));
       // The wheel alone scrolls the page. Ctrl+wheel and pinch zoom the chart instead of the page.
       element.addEventListener("wheel", event => {
         if (event.ctrlKey || event.metaKey) {
           event.preventDefault();
-          zoom(Math.exp(event.deltaY / 300), x.invert(inside(event)));
+          zoom(Math.exp(event.deltaY / 300), x.invert(pointerX(event)));
         }
       }, { passive: false });
       element.addEventListener("keydown", event => {
         const step = (domain[1] - domain[0]) / 5;
-        const act = {
-          "+": () => zoom(0.5, middle()), "=": () => zoom(0.5, middle()), "-": () => zoom(2, middle()), "0": () => set(whole),
+        const action = {
+          "+": () => zoom(0.5, middle()), "=": () => zoom(0.5, middle()), "-": () => zoom(2, middle()), "0": () => set(fullRange),
           ArrowLeft: () => set([domain[0] - step, domain[1] - step]), ArrowRight: () => set([domain[0] + step, domain[1] + step]),
         }[event.key];
-        if (act && !event.ctrlKey && !event.metaKey && !event.altKey) {
+        if (action && !event.ctrlKey && !event.metaKey && !event.altKey) {
           event.preventDefault();
-          act();
+          action();
         }
       });
-      responsive(element, now => {
-        width = now;
+      responsive(element, newWidth => {
+        width = newWidth;
         redraw();
       });
     }
 
     /** Shows a toolbar with the visible range and zoom controls while zoomed in. */
-    const bar = document.createElement("div"), shown = document.createElement("span");
+    const bar = document.createElement("div"), rangeLabel = document.createElement("span");
     bar.id = "zoom";
     bar.hidden = true;
-    bar.append(shown);
+    bar.append(rangeLabel);
     const middle = () => (domain[0] + domain[1]) / 2;
-    for (const [text, label, act] of [["−", "zoom out", () => zoom(2, middle())], ["+", "zoom in", () => zoom(0.5, middle())],
-      ["whole run", "show the whole run", () => set(whole)]]) {
+    for (const [text, label, action] of [["−", "zoom out", () => zoom(2, middle())], ["+", "zoom in", () => zoom(0.5, middle())],
+      ["whole run", "show the whole run", () => set(fullRange)]]) {
       const button = document.createElement("button");
       button.type = "button";
       button.textContent = text;
       button.setAttribute("aria-label", label);
-      button.addEventListener("click", act);
+      button.addEventListener("click", action);
       bar.append(button);
     }
     document.body.append(bar);
-    changed.push(() => {
-      bar.hidden = domain[0] <= 0 && domain[1] >= LONGEST;
-      shown.textContent = moment(domain[0]) + " to " + moment(domain[1]);
+    changeListeners.push(() => {
+      bar.hidden = domain[0] <= 0 && domain[1] >= MAX_RANGE;
+      rangeLabel.textContent = formatTime(domain[0]) + " to " + formatTime(domain[1]);
     });
 
     return {
       get domain() {
         return domain;
       },
-      whole, marks, set, zoom, cursor, chart,
-      onChange: listener => changed.push(listener),
-      onCursor: listener => moved.push(listener),
+      fullRange, marks, set, zoom, cursor, chart,
+      onChange: listener => changeListeners.push(listener),
+      onCursor: listener => cursorListeners.push(listener),
     };
   })();
 
   // Browsers break lines after a hyphen, which would split command-line options.
-  document.querySelectorAll("pre.command").forEach(command => command.replaceChildren(...command.textContent.split(" ").flatMap(word => {
+  document.querySelectorAll("pre.command").forEach(command => command.replaceChildren(...command.textContent.split(" ").flatMap(argument => {
     const span = document.createElement("span");
-    span.textContent = word;
+    span.textContent = argument;
     return [span, " "];
   })));
 
@@ -199,5 +199,5 @@ const page = (() => {
   addEventListener("beforeprint", () => document.querySelectorAll("details").forEach(details => { details.open = true; }));
   document.addEventListener("keydown", event => event.key === "Escape" && hide());
   document.addEventListener("scroll", hide, { passive: true, capture: true });
-  return { data, show, hide, duration, moment, responsive, axis };
+  return { data, show, hide, duration, formatTime, responsive, axis };
 })();

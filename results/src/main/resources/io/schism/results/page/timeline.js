@@ -1,14 +1,14 @@
 // Draws each element that has data-timeline: a line for each process and its successors, a bar for each operation.
 (() => {
   "use strict";
-  const LANE = 34, ORDERED_LANE = 52, BAR = 22, TOP = 26, CHARACTER = 6.8, NARROWEST = 640, WORDS = 240;
-  const OUTCOMES = { ok: "ok", refused: "fail: precondition failed", unserved: "fail: unavailable", info: "indeterminate: may take effect at any later time, or never" };
+  const LANE = 34, ORDERED_LANE = 52, BAR = 22, TOP = 26, CHAR_WIDTH = 6.8, MIN_WIDTH = 640, FAILURE_LABEL_WIDTH = 240;
+  const OUTCOMES = { ok: "ok", precondition: "fail: precondition failed", unavailable: "fail: unavailable", info: "indeterminate: may take effect at any later time, or never" };
 
   function describe(bar, timed) {
     const lines = [bar.label, bar.where, OUTCOMES[bar.outcome] + (bar.error ? " (" + bar.error + ")" : "")];
     if (timed) {
-      lines.push(bar.stop < 0 ? "invoked " + page.moment(bar.start) + ", never completed"
-        : page.moment(bar.start) + " to " + page.moment(bar.stop) + ", " + page.duration(bar.stop - bar.start));
+      lines.push(bar.stop < 0 ? "invoked " + page.formatTime(bar.start) + ", never completed"
+        : page.formatTime(bar.start) + " to " + page.formatTime(bar.stop) + ", " + page.duration(bar.stop - bar.start));
     }
     lines.push("operations " + bar.operations);
     return lines.join("\n");
@@ -30,7 +30,7 @@
     }
     const first = d3.min(bars, bar => bar.start);
     const last = d3.max(bars, bar => Math.max(bar.start, bar.stop));
-    const total = Math.max(width, Math.max(width, NARROWEST) * zoom);
+    const total = Math.max(width, Math.max(width, MIN_WIDTH) * zoom);
     const x = d3.scaleLinear([first, Math.max(last, first + 1)], [8, total - 30]);
     return {
       total, axis: x,
@@ -50,7 +50,7 @@
       }
       if (to > from && row >= 0) {
         svg.append("text").attr("class", "fault-name").attr("x", from + 4).attr("y", height - 5 - 14 * row).text(fault.name);
-        ends[row] = from + 12 + fault.name.length * CHARACTER;
+        ends[row] = from + 12 + fault.name.length * CHAR_WIDTH;
       }
     }
   }
@@ -59,25 +59,25 @@
     if (s.axis) {
       const ticks = Math.max(2, Math.floor(s.total / 130));
       svg.append("g").attr("class", "axis").attr("transform", "translate(0," + (TOP - 4) + ")")
-        .call(d3.axisTop(s.axis).ticks(ticks).tickSize(-height).tickFormat(nanos => s.axis(nanos) < 24 ? "" : page.moment(nanos)));
+        .call(d3.axisTop(s.axis).ticks(ticks).tickSize(-height).tickFormat(nanos => s.axis(nanos) < 24 ? "" : page.formatTime(nanos)));
     } else {
-      svg.append("text").attr("class", "quiet").attr("x", 8).attr("y", 16).text("earlier event → later event (not to scale)");
+      svg.append("text").attr("class", "muted").attr("x", 8).attr("y", 16).text("earlier event → later event (not to scale)");
     }
   }
 
   /** Places the label inside the bar if it fits, otherwise after the bar, truncated if necessary. */
-  function place(bar, from, to, next) {
-    const room = to - from - 8, needed = bar.label.length * CHARACTER;
-    if (needed <= room || to - from > 120) {
-      return { x: from + 5, text: fit(bar.label, room) };
+  function placeLabel(bar, from, to, next) {
+    const availableWidth = to - from - 8, labelWidth = bar.label.length * CHAR_WIDTH;
+    if (labelWidth <= availableWidth || to - from > 120) {
+      return { x: from + 5, text: fit(bar.label, availableWidth) };
     }
     const free = next - to - 8;
-    return free > room ? { x: to + 4, text: fit(bar.label, free) } : { x: from + 5, text: fit(bar.label, room) };
+    return free > availableWidth ? { x: to + 4, text: fit(bar.label, free) } : { x: from + 5, text: fit(bar.label, availableWidth) };
   }
 
-  function fit(text, room) {
-    const most = Math.floor(room / CHARACTER);
-    return text.length <= most ? text : most < 2 ? "" : text.slice(0, most - 1) + "…";
+  function fit(text, availableWidth) {
+    const maxChars = Math.floor(availableWidth / CHAR_WIDTH);
+    return text.length <= maxChars ? text : maxChars < 2 ? "" : text.slice(0, maxChars - 1) + "…";
   }
 
   /** Draws one partial linearization: a linearization point in each bar, and the resulting state. */
@@ -88,20 +88,20 @@
       const bar = timeline.bars[step.bar];
       x = Math.max(x + 16, s.begin(bar) + 12);
       x = Math.min(x, Math.max(s.begin(bar) + 2, Math.min(s.end(bar), s.total) - 6));
-      steps.push({ x, y: TOP + bar.lane * lane + 6 + BAR, words: (i + 1) + ". then " + step.state });
+      steps.push({ x, y: TOP + bar.lane * lane + 6 + BAR, label: (i + 1) + ". then " + step.state });
     });
     const failing = timeline.bars[timeline.orders.failing];
     const line = steps.map(step => [step.x, step.y + 7]);
     svg.append("path").attr("class", "order").attr("d", d3.line()(line));
     steps.forEach(step => {
       svg.append("circle").attr("class", "order-step").attr("cx", step.x).attr("cy", step.y + 7).attr("r", 4);
-      svg.append("text").attr("class", "order-text").attr("x", step.x + 7).attr("y", step.y + 21).text(step.words);
+      svg.append("text").attr("class", "order-text").attr("x", step.x + 7).attr("y", step.y + 21).text(step.label);
     });
     if (failing) {
-      const words = "✗ inconsistent with state " + path[path.length - 1].state;
-      const right = s.begin(failing) + words.length * CHARACTER > s.total;
+      const label = "✗ inconsistent with state " + path[path.length - 1].state;
+      const right = s.begin(failing) + label.length * CHAR_WIDTH > s.total;
       svg.append("text").attr("class", "failing-text").attr("x", right ? s.total - 6 : s.begin(failing) + 2)
-        .attr("text-anchor", right ? "end" : "start").attr("y", TOP + failing.lane * lane + 6 + BAR + 13).text(words);
+        .attr("text-anchor", right ? "end" : "start").attr("y", TOP + failing.lane * lane + 6 + BAR + 13).text(label);
     }
   }
 
@@ -110,26 +110,26 @@
     for (const bars of byLane.values()) {
       [...bars].sort((a, b) => a.from - b.from).forEach((bar, i, sorted) => {
         const from = s.begin(bar), end = s.end(bar);
-        const shown = Math.min(Math.max(end, from + 3), s.total - 12);
+        const visibleEnd = Math.min(Math.max(end, from + 3), s.total - 12);
         const next = i + 1 < sorted.length ? s.begin(sorted[i + 1]) : s.total;
         const open = end === Infinity;
-        const to = open ? Math.max(from + 12, Math.min(next - 6, s.total - 12)) : shown;
+        const to = open ? Math.max(from + 12, Math.min(next - 6, s.total - 12)) : visibleEnd;
         const y = TOP + bar.lane * lane + 6;
-        const words = describe(bar, timeline.timed);
+        const description = describe(bar, timeline.timed);
         const g = svg.append("g").attr("class", "bar " + bar.outcome + (bar.marked ? " marked" : "")
             + (bar === timeline.bars[timeline.orders.failing] ? " failing" : ""))
-          .attr("tabindex", 0).attr("role", "img").attr("aria-label", words);
+          .attr("tabindex", 0).attr("role", "img").attr("aria-label", description);
         if (bar.outcome === "info") {
           g.append("line").attr("x1", to).attr("x2", s.total).attr("y1", y + BAR + 2).attr("y2", y + BAR + 2);
         }
         g.append("rect").attr("x", from).attr("y", y).attr("width", to - from).attr("height", BAR);
-        const label = place(bar, from, to, next);
+        const label = placeLabel(bar, from, to, next);
         g.append("text").attr("x", label.x).attr("y", y + BAR - 7).text(label.text);
-        g.on("pointermove", event => page.show(words, event.clientX, event.clientY))
+        g.on("pointermove", event => page.show(description, event.clientX, event.clientY))
           .on("pointerleave blur", page.hide)
           .on("focus", () => {
             const box = g.node().getBoundingClientRect();
-            page.show(words, box.left, box.bottom - 10);
+            page.show(description, box.left, box.bottom - 10);
           });
       });
     }
@@ -141,7 +141,7 @@
     const names = d3.select(parts.names), lanes = d3.select(parts.lanes);
     names.selectAll("*").remove();
     lanes.selectAll("*").remove();
-    const nameWidth = Math.min(170, width * 0.34, 20 + CHARACTER * d3.max(timeline.lanes, name => name.length));
+    const nameWidth = Math.min(170, width * 0.34, 20 + CHAR_WIDTH * d3.max(timeline.lanes, name => name.length));
     const side = names.append("svg").attr("width", nameWidth).attr("height", height);
     timeline.lanes.forEach((name, i) => side.append("text").attr("x", 8).attr("y", TOP + i * lane + 6 + BAR - 7).text(fit(name, nameWidth)));
     const s = scales(timeline, state.scale, width - nameWidth - 4, state.zoom);
@@ -152,7 +152,7 @@
       .attr("x1", 0).attr("x2", s.total).attr("y1", TOP + (i + 1) * lane).attr("y2", TOP + (i + 1) * lane));
     drawBars(svg, timeline, s, lane);
     state.axis = s.axis;
-    state.hair = s.axis ? svg.append("line").attr("class", "hair").attr("y1", TOP).attr("y2", height).attr("visibility", "hidden") : null;
+    state.cursorLine = s.axis ? svg.append("line").attr("class", "cursor-line").attr("y1", TOP).attr("y2", height).attr("visibility", "hidden") : null;
     svg.on("pointermove", event => s.axis && page.axis.cursor(s.axis.invert(d3.pointer(event)[0])))
       .on("pointerleave", () => page.axis.cursor(null));
     if (path) {
@@ -162,22 +162,22 @@
   }
 
   /** Scrolls to the marked bars, which need not be at the beginning. */
-  function reveal(parts, timeline, s) {
+  function scrollToEvidence(parts, timeline, s) {
     const failing = timeline.bars[timeline.orders.failing];
     const marked = failing ? [failing] : timeline.bars.filter(bar => bar.marked);
     if (marked.length) {
       const left = d3.min(marked, s.begin) - 12;
-      const right = Math.max(d3.max(marked, bar => Math.min(s.end(bar), s.total)), failing ? left + WORDS : 0) + 12;
+      const right = Math.max(d3.max(marked, bar => Math.min(s.end(bar), s.total)), failing ? left + FAILURE_LABEL_WIDTH : 0) + 12;
       parts.lanes.scrollLeft = Math.max(0, Math.min(left, right - parts.lanes.clientWidth));
     }
   }
 
-  function button(tools, text, label, act) {
+  function button(tools, text, label, onClick) {
     const element = document.createElement("button");
     element.type = "button";
     element.textContent = text;
     element.setAttribute("aria-label", label);
-    element.addEventListener("click", act);
+    element.addEventListener("click", onClick);
     tools.append(element);
     return element;
   }
@@ -190,10 +190,10 @@
   }
 
   /** Uses the time scale only if calls are visible on it; a 1 ms call in a 30 s range is not. */
-  function bestScale(timeline, asked) {
+  function bestScale(timeline, preferredScale) {
     const lengths = timeline.bars.filter(bar => bar.stop >= 0).map(bar => bar.stop - bar.start);
     const span = d3.max(timeline.bars, bar => Math.max(bar.start, bar.stop)) - d3.min(timeline.bars, bar => bar.start);
-    return timeline.timed && asked === "time" && d3.median(lengths) > span / 150 ? "time" : "order";
+    return timeline.timed && preferredScale === "time" && d3.median(lengths) > span / 150 ? "time" : "order";
   }
 
   function build(element) {
@@ -208,13 +208,13 @@
     view.append(parts.names, parts.lanes);
     element.append(tools, view);
     page.axis.onCursor(nanos => {
-      if (state.hair) {
+      if (state.cursorLine) {
         const x = nanos === null ? -1 : state.axis(nanos);
-        state.hair.attr("visibility", x < 0 ? "hidden" : null).attr("x1", x).attr("x2", x);
+        state.cursorLine.attr("visibility", x < 0 ? "hidden" : null).attr("x1", x).attr("x2", x);
       }
     });
     let width = 0;
-    const redraw = () => reveal(parts, timeline, draw(parts, timeline, state, width));
+    const redraw = () => scrollToEvidence(parts, timeline, draw(parts, timeline, state, width));
     const choices = {};
     const choose = scale => {
       state.scale = scale;
@@ -232,16 +232,16 @@
     button(tools, "+", "wider", () => { state.zoom = Math.min(40, state.zoom * 1.6); redraw(); });
     const orders = timeline.orders.paths.length;
     if (orders) {
-      const words = () => "possible order " + (state.order + 1) + " of " + orders;
-      const next = button(tools, words(), "show the next possible order", () => {
+      const orderLabel = () => "possible order " + (state.order + 1) + " of " + orders;
+      const next = button(tools, orderLabel(), "show the next possible order", () => {
         state.order = (state.order + 1) % orders;
-        next.textContent = words();
+        next.textContent = orderLabel();
         redraw();
       });
       span(tools, "order", "●─● linearization order");
     }
     span(tools, "ok", "■ ok");
-    span(tools, "refused", "■ failed (struck through)");
+    span(tools, "precondition", "■ failed (struck through)");
     span(tools, "info", "■┄ indeterminate");
     if (timeline.bars.some(bar => bar.marked)) {
       span(tools, "marked", "□ evidence");
@@ -252,7 +252,7 @@
     if (timeline.faults.length) {
       span(tools, "fault", "▒ active fault");
     }
-    page.responsive(element, now => { width = now; redraw(); });
+    page.responsive(element, newWidth => { width = newWidth; redraw(); });
   }
 
   document.querySelectorAll("[data-timeline]").forEach(build);

@@ -2,7 +2,7 @@
 (() => {
   "use strict";
   const LEFT = 84, RIGHT = 18, HEIGHT = 130;
-  const SIGNS = { valid: "●", invalid: "✗", unknown: "?" };
+  const GLYPHS = { valid: "●", invalid: "✗", unknown: "?" };
   const verdict = run => run.verdict || "unknown";
 
   /** Returns the metrics that at least two runs have. */
@@ -25,41 +25,41 @@
   }
 
   /** Draws invalid runs last, so they stay visible where marks overlap. */
-  const onTop = runs => d3.sort(runs, run => ["valid", "unknown", "invalid"].indexOf(verdict(run)));
+  const inDrawOrder = runs => d3.sort(runs, run => ["valid", "unknown", "invalid"].indexOf(verdict(run)));
 
   function draw(element, runs, metric, width) {
-    const known = runs.filter(run => metric.value(run) != null);
+    const runsWithValue = runs.filter(run => metric.value(run) != null);
     const svg = d3.select(element).append("svg").attr("width", width).attr("height", HEIGHT + 30)
       .attr("role", "img").attr("aria-label", metric.name);
     const x = d3.scalePoint(runs.map(run => run.id), [LEFT, width - RIGHT]).padding(0.5);
-    const y = d3.scaleLinear([0, d3.max(known, metric.value) || 1], [HEIGHT, 12]).nice();
+    const y = d3.scaleLinear([0, d3.max(runsWithValue, metric.value) || 1], [HEIGHT, 12]).nice();
     svg.append("g").attr("class", "axis").attr("transform", "translate(" + LEFT + ",0)")
       .call(d3.axisLeft(y).ticks(4).tickFormat(metric.text));
     svg.append("line").attr("class", "lane-line").attr("x1", LEFT).attr("x2", width - RIGHT).attr("y1", HEIGHT).attr("y2", HEIGHT);
-    svg.append("path").attr("class", "trend-line").attr("d", d3.line(run => x(run.id), run => y(metric.value(run)))(known));
-    onTop(known).forEach(run => {
-      const words = describe(run, metric);
-      svg.append("a").attr("href", "/runs/" + run.id + "/report.html").attr("aria-label", words)
+    svg.append("path").attr("class", "trend-line").attr("d", d3.line(run => x(run.id), run => y(metric.value(run)))(runsWithValue));
+    inDrawOrder(runsWithValue).forEach(run => {
+      const description = describe(run, metric);
+      svg.append("a").attr("href", "/runs/" + run.id + "/report.html").attr("aria-label", description)
         .append("text").attr("class", "trend-mark outcome-" + verdict(run)).attr("x", x(run.id)).attr("y", y(metric.value(run)) + 5)
-        .attr("text-anchor", "middle").text(SIGNS[verdict(run)])
-        .on("pointermove", event => page.show(words, event.clientX, event.clientY)).on("pointerleave", page.hide);
+        .attr("text-anchor", "middle").text(GLYPHS[verdict(run)])
+        .on("pointermove", event => page.show(description, event.clientX, event.clientY)).on("pointerleave", page.hide);
     });
     const first = runs[0].started.slice(0, 16).replace("T", " "), last = runs[runs.length - 1].started.slice(0, 16).replace("T", " ");
-    svg.append("text").attr("class", "quiet").attr("x", LEFT).attr("y", HEIGHT + 20).text(first);
-    svg.append("text").attr("class", "quiet").attr("x", width - RIGHT).attr("y", HEIGHT + 20).attr("text-anchor", "end").text(last);
+    svg.append("text").attr("class", "muted").attr("x", LEFT).attr("y", HEIGHT + 20).text(first);
+    svg.append("text").attr("class", "muted").attr("x", width - RIGHT).attr("y", HEIGHT + 20).attr("text-anchor", "end").text(last);
   }
 
   /** Draws a row of verdict marks, so runs without metrics are visible too. */
-  function strip(element, runs, width) {
+  function drawVerdicts(element, runs, width) {
     const svg = d3.select(element).append("svg").attr("width", width).attr("height", 28).attr("role", "img").attr("aria-label", "Verdicts");
     const x = d3.scalePoint(runs.map(run => run.id), [LEFT, width - RIGHT]).padding(0.5);
-    svg.append("text").attr("class", "quiet").attr("x", LEFT - 10).attr("y", 18).attr("text-anchor", "end").text("verdict");
-    onTop(runs).forEach(run => {
-      const words = verdict(run) + (run.verdict ? "" : " (no verdict)") + ", seed " + run.seed + "\n" + run.started + "\n" + run.id;
-      svg.append("a").attr("href", "/runs/" + run.id + "/report.html").attr("aria-label", words)
+    svg.append("text").attr("class", "muted").attr("x", LEFT - 10).attr("y", 18).attr("text-anchor", "end").text("verdict");
+    inDrawOrder(runs).forEach(run => {
+      const description = verdict(run) + (run.verdict ? "" : " (no verdict)") + ", seed " + run.seed + "\n" + run.started + "\n" + run.id;
+      svg.append("a").attr("href", "/runs/" + run.id + "/report.html").attr("aria-label", description)
         .append("text").attr("class", "trend-mark outcome-" + verdict(run)).attr("x", x(run.id)).attr("y", 19)
-        .attr("text-anchor", "middle").text(SIGNS[verdict(run)])
-        .on("pointermove", event => page.show(words, event.clientX, event.clientY)).on("pointerleave", page.hide);
+        .attr("text-anchor", "middle").text(GLYPHS[verdict(run)])
+        .on("pointermove", event => page.show(description, event.clientX, event.clientY)).on("pointerleave", page.hide);
     });
   }
 
@@ -74,7 +74,7 @@
     }
     page.responsive(element, width => {
       element.replaceChildren();
-      strip(element, runs, width);
+      drawVerdicts(element, runs, width);
       metrics(runs).forEach(metric => {
         const heading = document.createElement("h3");
         heading.textContent = metric.name;

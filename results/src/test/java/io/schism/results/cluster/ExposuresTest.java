@@ -313,7 +313,7 @@ class ExposuresTest {
     void watchThatStartsAnewAfterACompactionWasNotResumed() {
         changes(1, Type.OK);
         changes(2, Type.FAIL);
-        error("compacted: everything before revision 9 is gone");
+        error("compacted: revisions before 9 are unavailable");
         changes(3, Type.OK);
 
         assertThat(times(Coverage.WATCH_RESUMED)).isZero();

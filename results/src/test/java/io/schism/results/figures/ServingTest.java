@@ -36,20 +36,20 @@ class ServingTest {
     @ParameterizedTest
     @CsvSource({
         "OK,,ok",
-        "FAIL,the value was another,refused",
-        "FAIL,not-sent: UNAVAILABLE: io exception,unserved",
-        "FAIL,timeout,unserved",
-        "FAIL,refused: UNAUTHENTICATED,unserved",
-        "FAIL,not applied: Connection refused,unserved",
-        "FAIL,the node refused: another transaction was faster,refused",
-        "FAIL,error 0: timeout,unserved",
-        "FAIL,error 1: node not found,unserved",
-        "FAIL,error 11: no leader,unserved",
-        "FAIL,error 13: crash,unserved",
-        "FAIL,error 14: abort,unserved",
-        "FAIL,error 20: key does not exist,refused",
-        "FAIL,error 22: the value was another,refused",
-        "FAIL,error 30: transaction conflict,refused",
+        "FAIL,value mismatch,precondition",
+        "FAIL,not-sent: UNAVAILABLE: io exception,unavailable",
+        "FAIL,timeout,unavailable",
+        "FAIL,refused: UNAUTHENTICATED,unavailable",
+        "FAIL,not applied: Connection refused,unavailable",
+        "FAIL,the node refused: transaction conflict,precondition",
+        "FAIL,error 0: timeout,unavailable",
+        "FAIL,error 1: node not found,unavailable",
+        "FAIL,error 11: no leader,unavailable",
+        "FAIL,error 13: crash,unavailable",
+        "FAIL,error 14: abort,unavailable",
+        "FAIL,error 20: key does not exist,precondition",
+        "FAIL,error 22: value mismatch,precondition",
+        "FAIL,error 30: transaction conflict,precondition",
         "INFO,timeout: DEADLINE_EXCEEDED,info"
     })
     void tellsARefusalByTheDataFromANodeThatDidNotServe(Type outcome, @Nullable String error, String ending) {
@@ -67,7 +67,7 @@ class ServingTest {
         call(1, 110, Type.OK, null);
         call(0, 120, Type.FAIL, "unavailable: still starting");
         call(0, 130, Type.FAIL, "not asked: does not hold the lock");
-        call(0, 170, Type.FAIL, "the value was another");
+        call(0, 170, Type.FAIL, "value mismatch");
 
         Serving serving = new Serving(run());
 
@@ -80,13 +80,13 @@ class ServingTest {
 
     @Test
     void countsErrorsByKindAndNode() {
-        call(0, 10, Type.FAIL, "the counter held 5");
-        call(0, 20, Type.FAIL, "the counter held 7");
+        call(0, 10, Type.FAIL, "the counter was 5");
+        call(0, 20, Type.FAIL, "the counter was 7");
         call(1, 30, Type.FAIL, "not-sent: connection refused");
 
         List<ErrorFigures> errors = ErrorFigures.of(RecordedCall.of(History.of(operations)), SampleRuns.info());
 
-        assertThat(errors).extracting(ErrorFigures::kind).containsExactly("the counter held …", "not-sent");
+        assertThat(errors).extracting(ErrorFigures::kind).containsExactly("the counter was …", "not-sent");
         assertThat(errors.get(0).byNode()).containsExactly(2L, 0L, 0L, 0L, 0L);
     }
 }

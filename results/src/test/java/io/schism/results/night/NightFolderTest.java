@@ -18,9 +18,9 @@ import org.junit.jupiter.api.io.TempDir;
 class NightFolderTest {
     private static final String BROKEN = """
             {"number":3,"place":"etcd 3.5.9, local","workload":"store","faults":["kill@one"],"verdict":"invalid",\
-            "reason":"replay: a stale read","anomaly":"replay: stale-read","started":"2026-12-20T21:03:04.005Z",\
+            "reason":"replay: Stale read","anomaly":"replay: stale-read","started":"2026-12-20T21:03:04.005Z",\
             "milliseconds":61500,"directory":"runs/store-1","figures":{"okPerSecond":420.5,"outageMs":7},\
-            "happened":["kill@one"],"explanation":{"cause":"n1 led on","bug":"stale","why":"it fits","mend":"read on"},\
+            "happened":["kill@one"],"explanation":{"cause":"n1 led on","bug":"stale","why":"the symptoms match","mend":"read on"},\
             "arguments":["test","--seed","3"]}
             """;
     private static final String FAILED = """
@@ -59,12 +59,12 @@ class NightFolderTest {
                 Instant.parse("2026-12-20T21:03:04.005Z"),
                 61_500,
                 Verdict.INVALID,
-                "replay: a stale read",
+                "replay: Stale read",
                 "replay: stale-read",
                 "runs/store-1",
                 Map.of("okPerSecond", 420.5, "outageMs", 7.0),
                 List.of("kill@one"),
-                new NightRun.Explanation("n1 led on", "stale", "it fits", "read on"));
+                new NightRun.Explanation("n1 led on", "stale", "the symptoms match", "read on"));
         assertThat(runs).hasSize(2).startsWith(broken);
         assertThat(broken.took()).isEqualTo(Duration.ofMillis(61_500));
         assertThat(runs.get(1).verdict()).isNull();

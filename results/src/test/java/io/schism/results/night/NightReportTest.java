@@ -152,33 +152,36 @@ class NightReportTest {
     void aKnownBugIsNamedAndRedUntilItIsAccepted() throws IOException {
         add("register", Verdict.VALID, "", "kill@one");
         NightRun known = run(2, "register", Verdict.INVALID, STALE, List.of("kill@one"), "7 was overwritten");
-        night.add(
-                explained(known, new NightRun.Explanation("n3 was cut off.", "old-reads", "it fits", "leave it out")));
+        night.add(explained(
+                known,
+                new NightRun.Explanation(
+                        "n3 was partitioned.", "stale-reads", "the symptoms match", "disable the option")));
         Path picture = night.path().resolve(known.directory()).resolve("picture.svg");
         Files.createDirectories(picture.getParent());
         Files.writeString(picture, "<svg xmlns=\"http://www.w3.org/2000/svg\"/>");
 
         assertThat(report().verdict()).isEqualTo(Verdict.INVALID);
-        assertThat(report().reason()).isEqualTo("1 kind of failure in 2 runs, 0 new tonight; known bugs: old-reads");
+        assertThat(report().reason()).isEqualTo("1 kind of failure in 2 runs, 0 new tonight; known bugs: stale-reads");
         assertThat(report().toShrink()).isEmpty();
         assertThat(report().html())
-                .contains("This is the known bug old-reads: it fits. To avoid it, leave it out.")
-                .contains("<p class=\"cause\">n3 was cut off.</p>", "<img src=\"data:image/svg+xml;base64,")
+                .contains("This is the known bug stale-reads: the symptoms match. To avoid it, disable the option.")
+                .contains("<p class=\"cause\">n3 was partitioned.</p>", "<img src=\"data:image/svg+xml;base64,")
                 .doesNotContain("new tonight.");
 
-        NightReport accepting = report(Optional.empty(), "old-reads");
+        NightReport accepting = report(Optional.empty(), "stale-reads");
         assertThat(accepting.verdict()).isEqualTo(Verdict.VALID);
-        assertThat(accepting.reason()).isEqualTo("only accepted known bugs (old-reads) occurred in 2 runs");
-        assertThat(NightFiles.junit(accepting)).contains("failures=\"0\"", "Only the known bug old-reads occurred");
+        assertThat(accepting.reason()).isEqualTo("only accepted known bugs (stale-reads) occurred in 2 runs");
+        assertThat(NightFiles.junit(accepting)).contains("failures=\"0\"", "Only the known bug stale-reads occurred");
     }
 
     @Test
     void whatIsNewStaysRedBesideAnAcceptedBugOfTheSameKind() {
         NightRun known = run(1, "register", Verdict.INVALID, STALE, List.of("kill@one"), "because");
-        night.add(explained(known, new NightRun.Explanation("", "old-reads", "it fits", "leave it out")));
+        night.add(explained(
+                known, new NightRun.Explanation("", "stale-reads", "the symptoms match", "disable the option")));
         add("register", Verdict.INVALID, STALE, "kill@one");
 
-        NightReport accepting = report(Optional.empty(), "old-reads");
+        NightReport accepting = report(Optional.empty(), "stale-reads");
 
         assertThat(accepting.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(accepting.reason()).startsWith("1 kind of failure in 2 runs, 1 new tonight");
@@ -207,10 +210,10 @@ class NightReportTest {
     void whatIsMissingIsNeverAPass() {
         add("register", Verdict.VALID, "", "kill@one");
 
-        NightReport report = report(Optional.of("the night was stopped"));
+        NightReport report = report(Optional.of("the campaign was interrupted"));
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).isEqualTo("the night was stopped; no failures in 1 run");
+        assertThat(report.reason()).isEqualTo("the campaign was interrupted; no failures in 1 run");
         assertThat(NightFiles.junit(report)).contains("errors=\"1\"", "campaign completed");
     }
 
@@ -237,7 +240,7 @@ class NightReportTest {
         assertThat(report().toShrink()).hasSize(1);
         Path steps = night.path().resolve("runs/store/1/shrunk/steps.md");
         Files.createDirectories(steps.getParent());
-        Files.writeString(steps, "# Steps to see it\n\n1. Start 3 nodes of <etcd>.\n");
+        Files.writeString(steps, "# Steps to reproduce\n\n1. Start 3 nodes of <etcd>.\n");
 
         assertThat(report().html())
                 .contains("1. Start 3 nodes of &lt;etcd&gt;.")
@@ -263,7 +266,8 @@ class NightReportTest {
     }
 
     private NightReport report(Optional<String> missing, String... accepted) {
-        return new NightReport(night, EarlierNights.before(night), "All of it.", missing, List.of(accepted));
+        return new NightReport(
+                night, EarlierNights.before(night), "The whole matrix was covered.", missing, List.of(accepted));
     }
 
     private void add(String workload, @Nullable Verdict verdict, String anomaly, String... faults) {

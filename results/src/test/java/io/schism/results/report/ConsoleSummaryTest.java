@@ -37,12 +37,12 @@ class ConsoleSummaryTest {
                 List.of(
                         CheckResult.invalid("set-full", "element 3 was lost", Map.of(), List.of()),
                         CheckResult.valid("statistics", "9 operations"),
-                        CheckResult.unknown("nemesis", "kill n1 was not proven")));
+                        CheckResult.unknown("nemesis", "kill n1 was not verified")));
         RunRecord run =
                 new RunRecord(SampleRuns.info(), History.of(List.of()), List.of(), result, List.of(), List.of());
 
         assertThat(ConsoleSummary.of(run, "r", false).lines())
-                .contains("        element 3 was lost", "        also unknown, nemesis: kill n1 was not proven")
+                .contains("        element 3 was lost", "        also unknown, nemesis: kill n1 was not verified")
                 .noneMatch(line -> line.contains("also invalid"))
                 .noneMatch(line -> line.contains("9 operations"));
     }
@@ -58,7 +58,7 @@ class ConsoleSummaryTest {
 
         assertThat(text)
                 .contains("Fault 4 (partition n3 | rest) was not verified, so it does not count")
-                .contains("Fault 5 (kill n1) had a problem: n1 did not come back in 10 s.")
+                .contains("Fault 5 (kill n1) had a problem: n1 did not restart within 10 s.")
                 .contains("n1 did not stop within 5 s");
     }
 

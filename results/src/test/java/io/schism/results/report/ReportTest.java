@@ -38,7 +38,7 @@ class ReportTest {
                 .hasSize(7);
         assertThat(text).doesNotContain("\u001b");
         assertThat(Report.picture(run).flatMap(SvgImage::address))
-                .as("a picture that is well-formed")
+                .as("a well-formed SVG")
                 .isPresent();
     }
 

@@ -147,7 +147,7 @@ final class ElectionSteps {
     /** The view model of the cluster diagram. */
     private record Drawing(boolean empty, String cause, String messages) {}
 
-    private record Row(String time, String words, boolean fault) {}
+    private record Row(String time, String event, boolean fault) {}
 
     /** Renders the HTML page, with the cluster diagram that run reports use. */
     String page(String conditions) {

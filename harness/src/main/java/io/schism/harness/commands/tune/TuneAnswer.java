@@ -41,18 +41,18 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     record Row(
             String timeouts,
             boolean chosen,
-            boolean usual,
-            boolean broke,
-            int lost,
+            boolean isDefault,
+            boolean rejected,
+            int failovers,
             String median,
             String medianInterval,
-            String ninetieth,
-            String ninetiethInterval,
+            String p90,
+            String p90Interval,
             String simulated,
-            String noticed,
+            String detected,
             String elected,
             String pauses,
-            int needless) {}
+            int spuriousElections) {}
 
     /**
      * Summarizes the measurement of one setting.
@@ -212,13 +212,13 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                     row.timeouts(),
                     row.median(),
                     row.medianInterval(),
-                    row.ninetieth(),
-                    row.ninetiethInterval(),
-                    Amounts.count(row.lost(), "failover"),
+                    row.p90(),
+                    row.p90Interval(),
+                    Amounts.count(row.failovers(), "failover"),
                     row.pauses(),
                     row.simulated(),
-                    row.usual() ? "  <- the default" : "",
-                    row.broke() ? "  <- OUT" : row.chosen() ? "  <- chosen" : ""));
+                    row.isDefault() ? "  <- the default" : "",
+                    row.rejected() ? "  <- OUT" : row.chosen() ? "  <- chosen" : ""));
         }
         if (!found.rules().isEmpty()) {
             text.append("\nrules of thumb under these conditions (simulated)\n");
@@ -330,11 +330,11 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     /** The template's view model. */
     private record Model(
             String verdict,
-            String word,
+            String setting,
             String title,
-            String answer,
+            String summary,
             String conditions,
-            String how,
+            String method,
             String pause,
             List<Flags> flags,
             List<Row> measured,
