@@ -1,6 +1,6 @@
 package io.schism.harness.bugs;
 
-import static io.schism.harness.bugs.KnownBug.row;
+import static io.schism.harness.bugs.KnownBug.entry;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +25,8 @@ public final class BugLedger {
             + " --targets leader --fault-interval 2s --time-limit 15s";
     private static final String JETCD = "--system etcd --set client=jetcd-0.8.2";
     private static final String LOST_ANSWER = """
-            When the connection breaks after the transaction was executed but before its response arrives, the \
-            client runs it again and returns the second response""";
+            If the connection breaks after a transaction commits but before its response arrives, the client retries \
+            the transaction and returns only the second response""";
     private static final String[] JETCD_REPORTS = {
         "https://jepsen.io/analyses/jetcd-0.8.2", "etcd-io/etcd#14890", "etcd-io/jetcd#1445"
     };
@@ -65,226 +65,236 @@ public final class BugLedger {
     static final Map<String, String> EXAMPLES = Map.of("jraft-store", "docs/examples/sofajraft");
 
     private static final List<KnownBug> ALL = List.of(
-            row("etcd-serializable-reads", "etcd 3.4.23, serializable reads", "partition, pause")
+            entry("etcd-serializable-reads", "etcd 3.4.23, serializable reads", "partition, pause")
                     .onlyEtcd("3.4.23")
                     .breaks("linearizable reads", "A partitioned member serves stale reads from its local state")
                     .reported("https://jepsen.io/analyses/etcd-3.4.3")
                     .recognizedBy(Signature.of(Symptom.LOCAL_READ, "etcd", Map.of("read", "serializable")))
-                    .guilty(ETCD + "--set read=serializable " + LEADER_FAULTS)
-                    .healthy(ETCD + LEADER_FAULTS)
-                    .convicted(3, 3, 30),
-            row("ratis-default-reads", "Apache Ratis 3.3.0, default reads", LEADER_DROP_INBOUND)
+                    .reproduction(ETCD + "--set read=serializable " + LEADER_FAULTS)
+                    .control(ETCD + LEADER_FAULTS)
+                    .reproduced(3, 3, 30),
+            entry("ratis-default-reads", "Apache Ratis 3.3.0, default reads", LEADER_DROP_INBOUND)
                     .breaks("linearizable reads", "A stale leader serves stale reads from its local state")
                     .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "ratis", Map.of("read", "default"))
                             .seenIn("3.3.0"))
-                    .guilty(HELD_ANSWERS + " --set read=default")
-                    .healthy(HELD_ANSWERS + " --set read=logged")
-                    .convicted(2, 2, 39),
-            row("ratis-linearizable-reads", "Apache Ratis 3.3.0, linearizable reads", LEADER_DROP_INBOUND)
+                    .reproduction(HELD_ANSWERS + " --set read=default")
+                    .control(HELD_ANSWERS + " --set read=logged")
+                    .reproduced(2, 2, 39),
+            entry("ratis-linearizable-reads", "Apache Ratis 3.3.0, linearizable reads", LEADER_DROP_INBOUND)
                     .breaks("linearizable reads", """
-                            A read waits for heartbeats together with earlier reads at the same commit index \
-                            (ReadIndexHeartbeats), and that index does not move while the leader is cut off. So late \
-                            responses to earlier heartbeats release the read, although another leader accepts writes by \
-                            then. Once an index was acknowledged, later reads at it ask nobody (since RATIS-1643). The \
-                            control run writes a log entry before each read""")
+                            Reads at the same commit index share one round of heartbeats (ReadIndexHeartbeats), and \
+                            the commit index of a partitioned leader does not advance. Delayed responses to earlier \
+                            heartbeats therefore confirm a new read, although another leader already accepts writes. \
+                            Once an index has been confirmed, later reads at that index skip the heartbeats (since \
+                            RATIS-1643). The control run appends a log entry before each read""")
                     .recognizedBy(Signature.of(Symptom.STALE_LEADER_READ, "ratis", Map.of("read", "linearizable"))
                             .seenIn("3.3.0"))
-                    .guilty(HELD_ANSWERS)
-                    .healthy(HELD_ANSWERS + " --set read=logged")
-                    .convicted(4, 5, 35),
-            row("etcd-lock-unfenced", "etcd 3.4.23, locks held by a lease", "pause")
+                    .reproduction(HELD_ANSWERS)
+                    .control(HELD_ANSWERS + " --set read=logged")
+                    .reproduced(4, 5, 35),
+            entry("etcd-lock-unfenced", "etcd 3.4.23, lease-based locks", "pause")
                     .onlyEtcd("3.4.23")
                     .breaks("mutual exclusion", """
-                            A client goes on as the holder after its lease has expired. Clients of this workload pause \
-                            on their own, so no fault of the cluster is needed. Checking the lock before each write does \
-                            not help (workload lock-checked)""")
+                            A client keeps acting as the lock holder after its lease has expired. The clients of this \
+                            workload pause by themselves, so no cluster fault is required. Checking the lock before \
+                            each write does not help (workload lock-checked)""")
                     .reported("etcd-io/etcd#11457")
                     .recognizedBy(Signature.of(Symptom.EXPIRED_LOCK, "etcd", Map.of("workload", "lock")))
-                    .guilty(ETCD + "--workload lock " + PAUSED_FOLLOWERS)
-                    .healthy(ETCD + "--workload lock-fenced " + PAUSED_FOLLOWERS)
-                    .convicted(5, 5, 34),
-            row("naive-bank", "Any application that reads, computes, then writes", "none")
-                    .breaks("a constant total", "Two concurrent transfers overwrite each other (check-then-act)")
-                    .guilty(ETCD + "--workload bank-naive --faults none --time-limit 5s")
-                    .healthy(ETCD + "--workload bank --faults none --time-limit 5s")
-                    .convicted(50, 50, 6),
-            row("jetcd-append", "jetcd 0.8.2 with its default retries, etcd 3.4.23", "kill -9")
-                    .onlyEtcd("3.4.23")
-                    .breaks("strict serializability", LOST_ANSWER + ". Transactions then read aborted writes")
-                    .reported(JETCD_REPORTS)
-                    .guilty(JETCD + " --workload append " + KILLS)
-                    .healthy(JETCD + "-without-retries --workload append " + KILLS)
-                    .convicted(3, 5, 26),
-            row("jetcd-wr", "jetcd 0.8.2 with its default retries, etcd 3.4.23", "kill -9")
+                    .reproduction(ETCD + "--workload lock " + PAUSED_FOLLOWERS)
+                    .control(ETCD + "--workload lock-fenced " + PAUSED_FOLLOWERS)
+                    .reproduced(5, 5, 34),
+            entry("naive-bank", "Any application that reads, computes, then writes", "none")
+                    .breaks(
+                            "the total balance is constant",
+                            "Two concurrent transfers overwrite each other (check-then-act)")
+                    .reproduction(ETCD + "--workload bank-naive --faults none --time-limit 5s")
+                    .control(ETCD + "--workload bank --faults none --time-limit 5s")
+                    .reproduced(50, 50, 6),
+            entry("jetcd-append", "jetcd 0.8.2 with default retries, etcd 3.4.23", "kill -9")
                     .onlyEtcd("3.4.23")
                     .breaks(
                             "strict serializability",
                             LOST_ANSWER
-                                    + ". Updates get lost, and information flows in circles. Most runs miss it: the node must"
-                                    + " die within the few milliseconds between the transaction and its response")
+                                    + ". Other transactions then observe writes that were reported as failed (aborted read, G1a)")
                     .reported(JETCD_REPORTS)
-                    .guilty(JETCD + " --workload wr " + KILLS)
-                    .healthy(JETCD + "-without-retries --workload wr " + KILLS)
-                    .convicted(2, 5, 24),
-            row("etcd-watch-back-in-time", "etcd 3.4.23, snapshot every 100 entries", "partition of 24 s")
+                    .reproduction(JETCD + " --workload append " + KILLS)
+                    .control(JETCD + "-without-retries --workload append " + KILLS)
+                    .reproduced(3, 5, 26),
+            entry("jetcd-wr", "jetcd 0.8.2 with default retries, etcd 3.4.23", "kill -9")
                     .onlyEtcd("3.4.23")
-                    .breaks("a watch never goes back", """
-                            A member that returns and receives a snapshot sends its watchers old events again. Fixed in \
-                            3.4.25 and 3.5.8""")
+                    .breaks("strict serializability", LOST_ANSWER + """
+                            . This causes lost updates and circular information flow (G1c). Most runs miss the bug, \
+                            because the node must crash in the few milliseconds between the commit and the response""")
+                    .reported(JETCD_REPORTS)
+                    .reproduction(JETCD + " --workload wr " + KILLS)
+                    .control(JETCD + "-without-retries --workload wr " + KILLS)
+                    .reproduced(2, 5, 24),
+            entry("etcd-watch-back-in-time", "etcd 3.4.23, snapshot every 100 entries", "partition of 24 s")
+                    .onlyEtcd("3.4.23")
+                    .breaks("watch events are ordered by revision", """
+                            A member that rejoins the cluster and receives a snapshot delivers old events to its \
+                            watchers again. Fixed in 3.4.25 and 3.5.8""")
                     .reported("etcd-io/etcd#15271")
-                    .guilty(CATCH_UP)
-                    .healthy(CATCH_UP + " --binary 3.5.8+")
-                    .convicted(3, 3, 39),
-            row("etcd-stale-linearizable-reads", "etcd 3.4.23 and 3.5.16", "delay to the leader, then partition")
+                    .reproduction(CATCH_UP)
+                    .control(CATCH_UP + " --binary 3.5.8+")
+                    .reproduced(3, 3, 39),
+            entry("etcd-stale-linearizable-reads", "etcd 3.4.23 and 3.5.16", "delay to the leader, then partition")
                     .onlyEtcd("3.4.23", "3.5.16")
                     .breaks("linearizable reads", """
-                            Members repeat a ReadIndex request with its old number, so late responses to the first request \
-                            release reads that began after the leader was deposed. Fixed in 3.4.42, 3.5.28 and 3.6.9""")
+                            A member retries a ReadIndex request with the same request ID, so a delayed response to \
+                            the first attempt confirms reads that started after a new leader was elected. Fixed in \
+                            3.4.42, 3.5.28 and 3.6.9""")
                     .reported("etcd-io/etcd#20418")
                     .recognizedBy(Signature.of(Symptom.LATE_READ_INDEX, "etcd", Map.of("read", "linearizable"))
                             .fixedIn("3.4.42", "3.5.28", "3.6.9"))
-                    .guilty(LATE_LEADER)
-                    .healthy(LATE_LEADER + " --binary 3.5.28+")
-                    .convicted(3, 5, 41),
-            row("etcd-progress", "etcd 3.4.23, progress of watches", "none")
+                    .reproduction(LATE_LEADER)
+                    .control(LATE_LEADER + " --binary 3.5.28+")
+                    .reproduced(3, 5, 41),
+            entry("etcd-progress", "etcd 3.4.23, watch progress notifications", "none")
                     .onlyEtcd("3.4.23")
                     .breaks("a progress notification follows all earlier events", """
-                            The response to a progress request overtakes events that are still on their \
-                            way. Fixed in 3.4.25 and 3.5.8""")
+                            The response to a progress request overtakes events that have not been delivered yet. \
+                            Fixed in 3.4.25 and 3.5.8""")
                     .reported("etcd-io/etcd#15220")
-                    .guilty(STORE + " --set known-bugs=15220")
-                    .healthy(STORE + " --set known-bugs=15220 --binary 3.5.8+")
-                    .convicted(12, 13, 12),
-            row("etcd-compacted-deletion", "etcd 3.4.23, compaction at a deletion", "none")
+                    .reproduction(STORE + " --set known-bugs=15220")
+                    .control(STORE + " --set known-bugs=15220 --binary 3.5.8+")
+                    .reproduced(12, 13, 12),
+            entry("etcd-compacted-deletion", "etcd 3.4.23, compaction at a tombstone", "none")
                     .onlyEtcd("3.4.23")
-                    .breaks("a watch from the compacted revision misses nothing", """
-                            A compaction also forgets a deletion at its own revision, so a watch that begins there does not \
-                            deliver it. Fixed in 3.4.34 and 3.5.16""")
+                    .breaks("a watch from the compacted revision delivers every event", """
+                            Compaction also removes a tombstone at the compacted revision, so a watch that starts at \
+                            that revision misses the DELETE event. Fixed in 3.4.34 and 3.5.16""")
                     .reported("etcd-io/etcd#18089")
-                    .guilty(STORE + " --set known-bugs=18089")
-                    .healthy(STORE + " --set known-bugs=18089 --binary 3.5.16+")
-                    .convicted(3, 3, 12),
-            row("etcd-old-reads", "etcd 3.4 to 3.6, old reads in transactions", "none")
+                    .reproduction(STORE + " --set known-bugs=18089")
+                    .control(STORE + " --set known-bugs=18089 --binary 3.5.16+")
+                    .reproduced(3, 3, 12),
+            entry("etcd-old-reads", "etcd 3.4 to 3.6, compacted reads in transactions", "none")
                     .breaks("replica consistency", """
-                            A transaction writes, and reads a revision that was compacted. The member that was asked refuses \
-                            it. The others have dropped the read, whose answer nobody wants from them, and do the writes. \
-                            From then on the replicas diverge. The control run compacts too, but reads no old revisions in \
-                            transactions. Fixed in 3.7.0""")
+                            A transaction contains both writes and a read at a compacted revision. The member that \
+                            received the request rejects it. The other members skip the read, because they send no \
+                            response, and apply the writes, so the replicas diverge. The control run also compacts, \
+                            but its transactions read no past revisions. Fixed in 3.7.0""")
                     .reported("etcd-io/etcd#18667")
-                    .guilty(STORE + " --set known-bugs=18089,18667 --binary 3.5.16+")
-                    .healthy(STORE + " --set known-bugs=18089 --binary 3.5.16+")
-                    .convicted(3, 3, 12),
-            row("etcd-keys-without-leases", "etcd 3.7.4, ranges of keys alone", "none")
-                    .breaks("a range says which lease a key goes with", """
-                            Since 3.7.0 a range that asks for keys without their values is answered from the index, which does not know the leases. Not fixed in 3.7.4""")
+                    .reproduction(STORE + " --set known-bugs=18089,18667 --binary 3.5.16+")
+                    .control(STORE + " --set known-bugs=18089 --binary 3.5.16+")
+                    .reproduced(3, 3, 12),
+            entry("etcd-keys-without-leases", "etcd 3.7.4, keys_only ranges", "none")
+                    .breaks("a range response includes the lease of each key", """
+                            Since 3.7.0, a keys_only range is served from the in-memory index, which does not store \
+                            lease IDs. Not fixed in 3.7.4""")
                     .reported("etcd-io/etcd#22209")
-                    .guilty(STORE + " --set known-bugs=22209 --binary 3.7")
-                    .healthy(STORE + " --set known-bugs=22209 --binary 3.6")
-                    .convicted(2, 3, 20),
-            row("etcd-future-watch", "etcd 3.5.16, snapshot every 100 entries", "partition of 24 s")
-                    .breaks("a watch begins where it was asked to", """
-                            A watch waits for a revision that is still to come. When its member returns and receives a snapshot, \
-                            the watch delivers the events before that revision too. Fixed in 3.4.38, 3.5.22 and 3.6.2""")
+                    .reproduction(STORE + " --set known-bugs=22209 --binary 3.7")
+                    .control(STORE + " --set known-bugs=22209 --binary 3.6")
+                    .reproduced(2, 3, 20),
+            entry("etcd-future-watch", "etcd 3.5.16, snapshot every 100 entries", "partition of 24 s")
+                    .breaks("a watch delivers no events before its start_revision", """
+                            A watch starts at a future revision. When its member rejoins the cluster and receives a \
+                            snapshot, the watch also delivers events from before that revision. Fixed in 3.4.38, \
+                            3.5.22 and 3.6.2""")
                     .reported("etcd-io/etcd#20221")
-                    .guilty(FUTURE_WATCH + " --binary 3.5.16")
-                    .healthy(FUTURE_WATCH + " --binary 3.5.22+")
-                    .convicted(3, 5, 31),
-            row("etcd-renewed-leases", "etcd 3.4.23, leases", "slow fsync of the leader")
+                    .reproduction(FUTURE_WATCH + " --binary 3.5.16")
+                    .control(FUTURE_WATCH + " --binary 3.5.22+")
+                    .reproduced(3, 5, 31),
+            entry("etcd-renewed-leases", "etcd 3.4.23, leases", "slow fsync on the leader")
                     .onlyEtcd("3.4.23")
-                    .breaks("a lease lives as long as it is renewed", """
-                            A leader that waits for its disk does not notice that another one was elected. Leases that are \
-                            renewed at its successor run out on its own clock, and it has them revoked. Fixed in 3.4.31 and \
-                            3.5.13""")
+                    .breaks("a lease does not expire while it is kept alive", """
+                            A leader that is blocked on fsync does not notice that a new leader was elected. \
+                            Keep-alives now go to the new leader, so the leases expire on the old leader, which \
+                            revokes them. Fixed in 3.4.31 and 3.5.13""")
                     .reported("etcd-io/etcd#15247", "etcd-io/etcd#12528")
                     .recognizedBy(Signature.of(Symptom.STALLED_LEADER_REVOKES, "etcd", Map.of())
                             .fixedIn("3.4.31", "3.5.13"))
-                    .guilty(SLOW_LEADER)
-                    .healthy(SLOW_LEADER + " --binary 3.5.13+")
-                    .convicted(5, 5, 32),
-            row("etcd-leases-after-partition", "etcd 3.5 to 3.7, leases", "partition of the leader")
-                    .breaks("a lease lives as long as it is renewed", """
-                            A partitioned leader begins to revoke leases that are renewed at its successor, 16 at a time. When \
-                            the partition is over, it is a follower, and the rest of the revocations goes out through the new leader. \
-                            The control run has a shorter election timeout, so the old leader steps down before leases run out""")
+                    .reproduction(SLOW_LEADER)
+                    .control(SLOW_LEADER + " --binary 3.5.13+")
+                    .reproduced(5, 5, 32),
+            entry("etcd-leases-after-partition", "etcd 3.5 to 3.7, leases", "partition of the leader")
+                    .breaks("a lease does not expire while it is kept alive", """
+                            A partitioned leader starts revoking leases, 16 at a time, although the new leader keeps \
+                            them alive. After the partition heals, the old leader is a follower and forwards the \
+                            remaining revocations to the new leader. The control run uses a shorter election timeout, \
+                            so the old leader steps down before any lease expires""")
                     .recognizedBy(Signature.of(Symptom.PARTITIONED_LEADER_REVOKES, "etcd", Map.of())
                             .seenIn("3.5", "3.6", "3.7"))
-                    .guilty(CUT_LEADER)
-                    .healthy(CUT_LEADER + " --set heartbeat=50ms --set election-timeout=250ms")
-                    .convicted(9, 10, 43),
-            row("etcd-leases-after-pause", "etcd 3.5 to 3.7, leases", "pause of the leader")
-                    .breaks("a lease lives as long as it is renewed", """
-                            A leader that wakes up after a pause believes that leases have run out, although they were renewed at its \
-                            successor, and has them revoked. The control run pauses followers""")
+                    .reproduction(CUT_LEADER)
+                    .control(CUT_LEADER + " --set heartbeat=50ms --set election-timeout=250ms")
+                    .reproduced(9, 10, 43),
+            entry("etcd-leases-after-pause", "etcd 3.5 to 3.7, leases", "pause of the leader")
+                    .breaks("a lease does not expire while it is kept alive", """
+                            A leader that resumes after a pause considers its leases expired and revokes them, \
+                            although the new leader kept them alive. The control run pauses followers instead""")
                     .recognizedBy(Signature.of(Symptom.PAUSED_LEADER_REVOKES, "etcd", Map.of())
                             .seenIn("3.5", "3.6", "3.7"))
-                    .guilty(PAUSED + "leader")
-                    .healthy(PAUSED + "follower")
-                    .convicted(5, 5, 44),
-            row(
+                    .reproduction(PAUSED + "leader")
+                    .control(PAUSED + "follower")
+                    .reproduced(5, 5, 44),
+            entry(
                             "etcd-renewed-after-revocation",
-                            "etcd 3.7, FastLeaseKeepAlive (its default)",
-                            "slow data file of the leader")
-                    .breaks("a revoked lease is gone", """
-                            A leader that applies changes late renews a lease although its revocation was acknowledged. So a lock can \
-                            have two owners. The control run turns the feature gate off""")
-                    .guilty(LATE_STATE)
-                    .healthy(LATE_STATE + WITHOUT_FAST_RENEWAL)
-                    .convicted(6, 10, 42),
-            row("etcd-unsafe-no-fsync", "etcd 3.4.23, --unsafe-no-fsync", "power failure of all nodes")
+                            "etcd 3.7, FastLeaseKeepAlive (default)",
+                            "slow db fsync on the leader")
+                    .breaks("a revoked lease cannot be renewed", """
+                            A leader that is slow to apply entries accepts a keep-alive for a lease whose revocation \
+                            was already acknowledged, so a lock can have two holders. The control run disables the \
+                            feature gate""")
+                    .reproduction(LATE_STATE)
+                    .control(LATE_STATE + WITHOUT_FAST_RENEWAL)
+                    .reproduced(6, 10, 42),
+            entry("etcd-unsafe-no-fsync", "etcd 3.4.23, --unsafe-no-fsync", "power failure of all nodes")
                     .onlyEtcd("3.4.23")
-                    .breaks("durability", "Acknowledged writes that were never synced are lost when the power fails")
+                    .breaks("durability", "Writes are acknowledged without fsync, so a power failure loses them")
                     .recognizedBy(Signature.of(Symptom.UNSYNCED_WRITE, "etcd", Map.of("unsafe-no-fsync", "on")))
-                    .guilty(ETCD + "--set unsafe-no-fsync=on " + POWER)
-                    .healthy(ETCD + POWER)
-                    .convicted(2, 2, 27),
-            row("ratis-unsafe-flush", "Apache Ratis 3.3.0, unsafe flush", "power failure of all nodes")
+                    .reproduction(ETCD + "--set unsafe-no-fsync=on " + POWER)
+                    .control(ETCD + POWER)
+                    .reproduced(2, 2, 27),
+            entry("ratis-unsafe-flush", "Apache Ratis 3.3.0, unsafe flush", "power failure of all nodes")
                     .breaks("durability", """
-                            Writes are acknowledged before they are synced, and the power fails in between. Ratis syncs \
-                            soon after, so the plan makes syncs slow first""")
+                            Writes are acknowledged before their fsync, so a power failure in between loses them. The \
+                            window is short, so the fault plan widens it by slowing down fsync""")
                     .recognizedBy(Signature.of(Symptom.UNSYNCED_WRITE, "ratis", Map.of("flush", "unsafe"))
                             .seenIn("3.3.0"))
-                    .guilty("--system ratis --nodes 3 --set flush=unsafe " + SLOW_SYNC)
-                    .healthy("--system ratis --nodes 3 " + SLOW_SYNC)
-                    .convicted(9, 12, 14),
-            row("ratis-composed-appends", "Apache Ratis 3.3.0, composed appends (its default)", "slow fsync, partition")
+                    .reproduction("--system ratis --nodes 3 --set flush=unsafe " + SLOW_SYNC)
+                    .control("--system ratis --nodes 3 " + SLOW_SYNC)
+                    .reproduced(9, 12, 14),
+            entry("ratis-composed-appends", "Apache Ratis 3.3.0, composed appends (default)", "slow fsync, partition")
                     .breaks("replica consistency", """
-                            A follower recognizes the entries that it is still writing by index alone \
-                            (NavigableIndices.alreadyExists). When a new leader sends another entry for the same index, \
-                            the follower takes it for a repetition: it acknowledges the entry, never writes it, and \
-                            commits the old one in its place""")
-                    .guilty(SLOW_LOG + " --set append=composed")
-                    .healthy(SLOW_LOG)
-                    .convicted(3, 3, 87),
-            row("jraft-reads-while-replacing", "SOFAJRaft 1.4.1, its default reads", "partition, replaced member")
+                            A follower identifies the entries that it is still writing by log index alone \
+                            (NavigableIndices.alreadyExists). When a new leader sends a different entry for the same \
+                            index, the follower treats it as a duplicate: it acknowledges the new entry without \
+                            writing it, and commits the old entry instead""")
+                    .reproduction(SLOW_LOG + " --set append=composed")
+                    .control(SLOW_LOG)
+                    .reproduced(3, 3, 87),
+            entry("jraft-reads-while-replacing", "SOFAJRaft 1.4.1, default reads", "partition, member replacement")
                     .breaks("linearizable reads", """
-                            While a member is replaced in one step, a leader asks only the new members whether it still \
-                            leads. Two of the old ones can have elected another. The control run replaces nobody""")
-                    .guilty(JRAFT + "replace-during-partition")
-                    .healthy(JRAFT + "partition-new-leader")
-                    .convicted(4, 5, 26),
-            row("jraft-lease-reads", "SOFAJRaft 1.4.1, lease reads", "partition, quick restart")
-                    .breaks("linearizable reads from a lease", """
-                            A follower that has just restarted knows no leader and votes at once. So another leader is \
-                            elected while the lease of the old one still holds""")
-                    .guilty(JRAFT + "quick-restart --set read=lease")
-                    .healthy(JRAFT + "quick-restart")
-                    .convicted(2, 5, 27),
-            row("ratis-lease-reads", "Apache Ratis 3.3.0, leader lease", "pause, partition, wall clock")
-                    .breaks("linearizable reads from a lease", """
-                            Not broken in any run so far. Ratis counts the lease on the monotonic clock, from the time \
-                            when it sent the heartbeats that a majority answered, so neither a pause nor a wrong wall \
-                            clock extends it. It also ends the lease before it hands over leadership. One gap is left: a \
-                            follower that hears its leader still votes for a candidate with a higher term (VoteContext \
-                            skips that check), but only if that candidate has its whole log""")
-                    .guilty("--system ratis --set read=lease " + LEASE_FAULTS)
-                    .healthy("--system ratis --set read=logged " + LEASE_FAULTS)
-                    .hunted(4));
+                            While a member is replaced in a single configuration change, the leader confirms its \
+                            leadership with the new configuration only. Two members of the old configuration may \
+                            already have elected another leader. The control run does not change the membership""")
+                    .reproduction(JRAFT + "replace-during-partition")
+                    .control(JRAFT + "partition-new-leader")
+                    .reproduced(4, 5, 26),
+            entry("jraft-lease-reads", "SOFAJRaft 1.4.1, lease reads", "partition, quick restart")
+                    .breaks("linearizable lease reads", """
+                            A follower that has just restarted does not know the current leader and grants its vote \
+                            immediately, so a new leader is elected before the old leader's lease expires""")
+                    .reproduction(JRAFT + "quick-restart --set read=lease")
+                    .control(JRAFT + "quick-restart")
+                    .reproduced(2, 5, 27),
+            entry("ratis-lease-reads", "Apache Ratis 3.3.0, leader lease", "pause, partition, clock skew")
+                    .breaks("linearizable lease reads", """
+                            No run has violated this guarantee so far. Ratis measures the lease on the monotonic \
+                            clock, starting when it sent the heartbeats that a majority acknowledged, so neither a \
+                            pause nor a wall-clock jump extends it. It also gives up the lease before it transfers \
+                            leadership. One gap remains: a follower that still receives heartbeats votes for a \
+                            candidate with a higher term (VoteContext skips that check), but only if the candidate's \
+                            log is up to date""")
+                    .reproduction("--system ratis --set read=lease " + LEASE_FAULTS)
+                    .control("--system ratis --set read=logged " + LEASE_FAULTS)
+                    .suspected(4));
 
-    /** A race that is too rare for {@code schism bugs} to reproduce, but that long runs meet. */
+    /** A race that is too rare for {@code schism bugs} to reproduce, but that occurs in long runs. */
     private static final Recognizable MISSING_PREV_KV = new Recognizable(
             "etcd-first-event-lacks-previous-value",
             Signature.of(Symptom.FIRST_EVENTS_LACK_PREV_KV, "etcd", Map.of()).seenIn("3.5", "3.6", "3.7"),
-            "read the previous value with a get when an event lacks it");
+            "read the previous value with a get when an event has no prev_kv");
 
     /** A bug that a failed run can be labeled with. */
     record Recognizable(String id, Signature signature, String workaround) {}
@@ -304,7 +314,7 @@ public final class BugLedger {
     }
 
     /**
-     * Returns the name of a bug that a campaign can accept.
+     * Validates and returns a bug name from the {@code accept} list of a campaign.
      *
      * @throws IllegalArgumentException if there is no such bug; the message lists the names
      */

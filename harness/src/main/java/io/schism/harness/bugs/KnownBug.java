@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param upstream the upstream reports, as {@code etcd-io/etcd#15271} or URLs; empty if unreported
  * @param expected the expected outcome of the reproduction
  * @param attempts the maximum number of reproduction attempts
- * @param guilty the arguments of {@code ./schism test} that trigger the bug
- * @param healthy the arguments of the control run, which lacks only the cause of the bug and must be valid
+ * @param reproduction the arguments of {@code ./schism test} that trigger the bug
+ * @param control the arguments of the control run, which lacks only the cause of the bug and must be valid
  * @param measured the last measured reproduction rate
  * @param signature identifies the bug in a failed run; null if it cannot be identified reliably
  */
@@ -33,8 +33,8 @@ public record KnownBug(
         List<String> upstream,
         Expected expected,
         int attempts,
-        List<String> guilty,
-        List<String> healthy,
+        List<String> reproduction,
+        List<String> control,
         Measured measured,
         @Nullable Signature signature) {
     public KnownBug {
@@ -43,16 +43,16 @@ public record KnownBug(
         }
         etcd = List.copyOf(etcd);
         upstream = List.copyOf(upstream);
-        guilty = List.copyOf(guilty);
-        healthy = List.copyOf(healthy);
+        reproduction = List.copyOf(reproduction);
+        control = List.copyOf(control);
     }
 
     /** The expected outcome of the reproduction attempts. */
     public enum Expected {
         /** At least one attempt is invalid. */
-        CONVICTED("invalid"),
+        REPRODUCED("invalid"),
         /** The bug is suspected but has never been reproduced. Either outcome is accepted. */
-        HUNTED("hunted");
+        SUSPECTED("either");
 
         private final String word;
 
@@ -76,8 +76,8 @@ public record KnownBug(
     public record Measured(int runs, int convictions, int seconds) {
         public Measured {
             if (runs < 1 || convictions < 0 || convictions > runs || (convictions == 0) != (seconds == 0)) {
-                throw new IllegalArgumentException("convictions (" + convictions + ") in " + runs + " runs, after "
-                        + seconds + " s, cannot have been measured");
+                throw new IllegalArgumentException("inconsistent measurement: " + convictions + " of " + runs
+                        + " runs invalid, median " + seconds + " s");
             }
         }
 
@@ -96,7 +96,7 @@ public record KnownBug(
 
     /** Returns the workload that reproduces the bug. */
     public String workload() {
-        return argument(guilty, "--workload").orElse("register");
+        return argument(reproduction, "--workload").orElse("register");
     }
 
     /** Returns a copy that uses another workload at its default rate and concurrency. Keeps {@code measured}. */
@@ -111,26 +111,26 @@ public record KnownBug(
                 upstream,
                 expected,
                 attempts,
-                triedBy(other, guilty),
-                triedBy(other, healthy),
+                triedBy(other, reproduction),
+                triedBy(other, control),
                 measured,
                 signature);
     }
 
     private static List<String> triedBy(String other, List<String> arguments) {
-        List<String> words = new ArrayList<>();
+        List<String> result = new ArrayList<>();
         for (int i = 0; i < arguments.size(); i += 2) {
             if (!List.of("--workload", "--rate", "--concurrency").contains(arguments.get(i))) {
-                words.addAll(arguments.subList(i, i + 2));
+                result.addAll(arguments.subList(i, i + 2));
             }
         }
-        words.addAll(List.of("--workload", other));
-        return words;
+        result.addAll(List.of("--workload", other));
+        return result;
     }
 
     /** Returns the value of {@code --system}. */
     public String system() {
-        return argument(guilty, "--system").orElse("ratis");
+        return argument(reproduction, "--system").orElse("ratis");
     }
 
     /** Returns the directory of the example that provides the system; empty for built-in systems. */
@@ -148,16 +148,16 @@ public record KnownBug(
     /** Describes the software required to reproduce the bug. */
     public String needs() {
         if (example().isPresent()) {
-            return "an example: build it as %s/README.md says, then run ./schism --plugin %s/target bugs %s"
+            return "an example plugin: build it as described in %s/README.md, then run ./schism --plugin %s/target bugs %s"
                     .formatted(example().get(), example().get(), name);
         }
         if (!system().equals("etcd")) {
-            return "Apache Ratis, which comes with Schism";
+            return "Apache Ratis, bundled with Schism";
         }
-        Optional<String> program = argument(guilty, "--binary");
+        Optional<String> program = argument(reproduction, "--binary");
         return program.map(version -> "etcd " + version)
                         .orElse(etcd.isEmpty() ? "any etcd" : "etcd " + String.join(" or ", etcd))
-                + argument(healthy, "--binary")
+                + argument(control, "--binary")
                         .filter(version -> !program.equals(Optional.of(version)))
                         .map(version -> ", and etcd " + version + " for the control run")
                         .orElse("");
@@ -170,8 +170,8 @@ public record KnownBug(
 
     /** Describes a workaround, derived from the options in which the control run differs. */
     String mend() {
-        String more = difference(healthy, guilty);
-        return more.isEmpty() ? "leave out " + difference(guilty, healthy) : "run with " + more;
+        String more = difference(control, reproduction);
+        return more.isEmpty() ? "leave out " + difference(reproduction, control) : "run with " + more;
     }
 
     /** Returns the options and values that are in {@code some} but not in {@code others}. */
@@ -187,11 +187,11 @@ public record KnownBug(
     }
 
     /** Starts building an entry. */
-    static Builder row(String name, String software, String fault) {
+    static Builder entry(String name, String software, String fault) {
         return new Builder(name, software, fault);
     }
 
-    /** Builds an entry. Finish with {@link #convicted} or {@link #hunted}. */
+    /** Builds an entry. Finish with {@link #reproduced} or {@link #suspected}. */
     static final class Builder {
         /** The accepted probability that all attempts miss the bug by chance. */
         private static final double TOLERATED = 0.01;
@@ -205,8 +205,8 @@ public record KnownBug(
         private String promise = "";
         private String explanation = "";
         private List<String> upstream = List.of();
-        private List<String> guilty = List.of();
-        private List<String> healthy = List.of();
+        private List<String> reproduction = List.of();
+        private List<String> control = List.of();
         private @Nullable Signature signature;
 
         private Builder(String name, String software, String fault) {
@@ -221,40 +221,40 @@ public record KnownBug(
             return this;
         }
 
-        Builder breaks(String what, String how) {
-            promise = what;
-            explanation = how;
+        Builder breaks(String violatedGuarantee, String mechanism) {
+            promise = violatedGuarantee;
+            explanation = mechanism;
             return this;
         }
 
-        Builder reported(String... where) {
-            upstream = List.of(where);
+        Builder reported(String... reports) {
+            upstream = List.of(reports);
             return this;
         }
 
-        Builder recognizedBy(Signature facts) {
-            signature = facts;
+        Builder recognizedBy(Signature conditions) {
+            signature = conditions;
             return this;
         }
 
-        Builder guilty(String arguments) {
-            guilty = List.of(arguments.split(" "));
+        Builder reproduction(String arguments) {
+            reproduction = List.of(arguments.split(" "));
             return this;
         }
 
-        Builder healthy(String arguments) {
-            healthy = List.of(arguments.split(" "));
+        Builder control(String arguments) {
+            control = List.of(arguments.split(" "));
             return this;
         }
 
         /** Builds a reproduced bug, and derives the number of attempts from the measurement. */
-        KnownBug convicted(int convictions, int runs, int seconds) {
-            return build(Expected.CONVICTED, attempts(convictions, runs), new Measured(runs, convictions, seconds));
+        KnownBug reproduced(int convictions, int runs, int seconds) {
+            return build(Expected.REPRODUCED, attempts(convictions, runs), new Measured(runs, convictions, seconds));
         }
 
         /** Builds a suspected bug that none of {@code runs} runs reproduced. */
-        KnownBug hunted(int runs) {
-            return build(Expected.HUNTED, 1, new Measured(runs, 0, 0));
+        KnownBug suspected(int runs) {
+            return build(Expected.SUSPECTED, 1, new Measured(runs, 0, 0));
         }
 
         private KnownBug build(Expected expected, int attempts, Measured measured) {
@@ -268,8 +268,8 @@ public record KnownBug(
                     upstream,
                     expected,
                     attempts,
-                    guilty,
-                    healthy,
+                    reproduction,
+                    control,
                     measured,
                     signature);
         }

@@ -120,7 +120,7 @@ public final class Recognition {
                     ? missingEvidence(signature.symptom(), result)
                     : Optional.of(signature.describe(run.info()) + " is not known to be affected");
         } catch (BudgetMeter.SpentException e) {
-            missing = Optional.of("there was no time to examine every violation");
+            missing = Optional.of("the time budget ran out before every violation was examined");
         }
         if (missing.isPresent() && violations(run, result).noneMatch(signature.symptom()::resembles)) {
             return Optional.empty();
@@ -201,7 +201,7 @@ public final class Recognition {
                         .filter(rest -> rest.verdict() == Verdict.VALID)
                         .isPresent()
                 ? Optional.empty()
-                : Optional.of("the history is not shown to be linearizable without the reads that the bug affects");
+                : Optional.of("the history could not be verified as linearizable after removing the affected reads");
     }
 
     private Optional<CheckResult> recheck(CheckResult part, History history, Budget limits) {

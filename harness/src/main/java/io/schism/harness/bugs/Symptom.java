@@ -141,7 +141,7 @@ enum Symptom {
                         && !previous.isEmpty());
         return unless(
                         Boolean.TRUE.equals(violation.evidence().details().get(Replay.LEADING_EVENTS_LACK_PREVIOUS)),
-                        "the fault is not confined to the first events of a new watch")
+                        "the violation is not confined to the first events of a new watch")
                 .or(() -> unless(othersHavePrevious, "no watch of the run delivered any prev_kv"))
                 .or(() -> unless(total <= MOST_RACES, total + " watches are affected, and that race is rare"));
     }
@@ -166,7 +166,7 @@ enum Symptom {
                 .orElse(cause.from());
         return unless(
                 acquired.stream().noneMatch(call -> end(call) > cause.from() && end(call) < requested + LOCK_TTL),
-                "the lock changed hands before the holder's lease can have expired");
+                "the lock changed hands before the holder's lease could have expired");
     }
 
     /** The old leader revokes only leases that it knows, and only when they have expired by its own clock. */

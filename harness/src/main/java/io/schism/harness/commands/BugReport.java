@@ -21,52 +21,52 @@ import picocli.CommandLine;
  * The results of reproducing one known bug.
  *
  * @param bug the known bug
- * @param guilty the runs that try to reproduce the bug, in order
- * @param healthy the control run
+ * @param attempts the runs that try to reproduce the bug, in order
+ * @param control the control run
  */
-record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
+record BugReport(KnownBug bug, List<Trial> attempts, Trial control) {
     BugReport {
-        guilty = List.copyOf(guilty);
+        attempts = List.copyOf(attempts);
     }
 
     /** Returns whether both the reproduction attempts and the control run ended as expected. */
     boolean asExpected() {
         boolean enough =
-                bug.expected() == Expected.HUNTED ? guilty.stream().noneMatch(Trial::broken) : convictions() > 0;
-        return enough && healthy.acquitted();
+                bug.expected() == Expected.SUSPECTED ? attempts.stream().noneMatch(Trial::broken) : convictions() > 0;
+        return enough && control.acquitted();
     }
 
     /** Returns whether a definite verdict differs from the expected one. Unknown verdicts never count. */
     boolean contradicted() {
-        boolean missed = bug.expected() != Expected.HUNTED
+        boolean missed = bug.expected() != Expected.SUSPECTED
                 && convictions() == 0
-                && guilty.stream().anyMatch(Trial::acquitted);
-        return !broken() && (missed || healthy.convicted());
+                && attempts.stream().anyMatch(Trial::acquitted);
+        return !broken() && (missed || control.isInvalid());
     }
 
     /** Returns whether a run could not be executed, which makes the results meaningless. */
     boolean broken() {
-        return healthy.broken() || guilty.stream().anyMatch(Trial::broken);
+        return control.broken() || attempts.stream().anyMatch(Trial::broken);
     }
 
     private long convictions() {
-        return guilty.stream().filter(Trial::convicted).count();
+        return attempts.stream().filter(Trial::isInvalid).count();
     }
 
     /** Returns the number of reproductions and their (lower) median duration. */
     Measured measured() {
-        List<Long> seconds = guilty.stream()
-                .filter(Trial::convicted)
+        List<Long> seconds = attempts.stream()
+                .filter(Trial::isInvalid)
                 .map(Trial::seconds)
                 .sorted()
                 .toList();
         long median = seconds.isEmpty() ? 0 : Math.max(1, seconds.get((seconds.size() - 1) / 2));
-        return new Measured(guilty.size(), (int) convictions(), (int) median);
+        return new Measured(attempts.size(), (int) convictions(), (int) median);
     }
 
     /** Returns the (lower) median time to the first violation, in seconds from the start of the run. */
     Optional<String> contradictedAfter() {
-        List<Long> times = guilty.stream()
+        List<Long> times = attempts.stream()
                 .flatMap(trial -> trial.contradictedAt().stream().boxed())
                 .sorted()
                 .toList();
@@ -118,7 +118,7 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
 
                 @JsonProperty("firstViolationNanos") @Nullable Long contradictedAt) {}
 
-        boolean convicted() {
+        boolean isInvalid() {
             return exit == ExitCode.INVALID.number();
         }
 
@@ -128,12 +128,12 @@ record BugReport(KnownBug bug, List<Trial> guilty, Trial healthy) {
 
         /** Returns whether the run ended without a verdict, in which case a retry is pointless. */
         boolean broken() {
-            return exit != ExitCode.UNKNOWN.number() && !convicted() && !acquitted();
+            return exit != ExitCode.UNKNOWN.number() && !isInvalid() && !acquitted();
         }
 
         /** Returns the verdict, or the exit code if there is no verdict. */
         String word() {
-            if (convicted()) {
+            if (isInvalid()) {
                 return "invalid";
             }
             if (acquitted()) {

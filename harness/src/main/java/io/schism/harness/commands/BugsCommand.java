@@ -172,32 +172,32 @@ final class BugsCommand extends Subcommand {
     /** Runs the reproduction attempts and the control run of one bug. Returns empty if interrupted. */
     private Optional<BugReport> tried(KnownBug bug, PrintWriter out, Interrupts interrupts) {
         int most = repeat != null ? repeat : attempts != null ? attempts : bug.attempts();
-        List<BugReport.Trial> guilty = new ArrayList<>();
+        List<BugReport.Trial> trials = new ArrayList<>();
         for (int seed = 1; seed <= most; seed++) {
-            Optional<BugReport.Trial> made = made("reproduction", bug.guilty(), seed, out, interrupts);
+            Optional<BugReport.Trial> made = made("reproduction", bug.reproduction(), seed, out, interrupts);
             if (made.isEmpty()) {
-                long convicted =
-                        guilty.stream().filter(BugReport.Trial::convicted).count();
-                out.println("  stopped; reproduced in " + convicted + " of " + guilty.size() + " completed runs");
+                long reproductions =
+                        trials.stream().filter(BugReport.Trial::isInvalid).count();
+                out.println("  stopped; reproduced in " + reproductions + " of " + trials.size() + " completed runs");
                 out.flush();
                 return Optional.empty();
             }
             BugReport.Trial trial = made.get();
-            guilty.add(trial);
-            if (trial.broken() || (repeat == null && trial.convicted())) {
+            trials.add(trial);
+            if (trial.broken() || (repeat == null && trial.isInvalid())) {
                 break;
             }
         }
-        Optional<BugReport.Trial> healthy = made("control", bug.healthy(), 1, out, interrupts);
-        if (healthy.isEmpty()) {
+        Optional<BugReport.Trial> control = made("control", bug.control(), 1, out, interrupts);
+        if (control.isEmpty()) {
             out.println("  stopped before the control run finished");
             out.flush();
             return Optional.empty();
         }
-        BugReport report = new BugReport(bug, guilty, healthy.get());
+        BugReport report = new BugReport(bug, trials, control.get());
         out.println("  " + (report.asExpected() ? "as expected" : "NOT as expected") + ": "
                 + report.measured().words() + "; the control run is "
-                + report.healthy().word());
+                + report.control().word());
         if (repeat != null) {
             out.println("  " + probability(report.measured()));
         }
@@ -233,11 +233,11 @@ final class BugsCommand extends Subcommand {
                 "  reported      " + (bug.upstream().isEmpty() ? "no" : String.join(", ", bug.upstream())),
                 "  needs         " + bug.needs(),
                 "  fault         " + bug.fault(),
-                "  expected      " + (bug.expected() == Expected.HUNTED ? "valid or invalid" : "invalid") + " within "
-                        + bug.attempts() + (bug.attempts() == 1 ? " run" : " runs"),
+                "  expected      " + (bug.expected() == Expected.SUSPECTED ? "valid or invalid" : "invalid")
+                        + " within " + bug.attempts() + (bug.attempts() == 1 ? " run" : " runs"),
                 "  measured      " + bug.measured().words() + "; " + probability(bug.measured()),
-                "  reproduce     " + bug.command(bug.guilty()),
-                "  control run   " + bug.command(bug.healthy()),
+                "  reproduce     " + bug.command(bug.reproduction()),
+                "  control run   " + bug.command(bug.control()),
                 "");
     }
 
@@ -263,7 +263,7 @@ final class BugsCommand extends Subcommand {
                 report -> report.bug().name(),
                 report -> report.bug().expected().word(),
                 report -> report.measured().words(),
-                report -> report.healthy().word(),
+                report -> report.control().word(),
                 report -> report.asExpected() ? "as expected" : "NOT AS EXPECTED");
         long wrong = reports.stream().filter(report -> !report.asExpected()).count();
         return Columns.aligned(List.of("NAME", "EXPECTED", "MEASURED", "CONTROL RUN", ""), reports, columns)

@@ -23,6 +23,7 @@ final class FailureCheck {
     /** The fraction of the original failure rate at which a plan counts as equally good. */
     private static final double KEPT = 0.8;
 
+    /** The fraction of the original failure rate at which a plan counts as worse. */
     private static final double LOST = 0.25;
 
     private final Path file;
@@ -80,10 +81,11 @@ final class FailureCheck {
     String odds(Setup setup) {
         List<Boolean> mine = made.getOrDefault(setup.key(), List.of());
         if (mine.isEmpty()) {
-            return "not tried";
+            return "0 of 0 runs";
         }
         long failed = mine.stream().filter(each -> each).count();
-        return failed + " of " + mine.size() + " runs (" + new Proportion(failed, mine.size()).bounds() + ")";
+        return failed + " of " + Amounts.count(mine.size(), "run") + " (" + new Proportion(failed, mine.size()).bounds()
+                + ")";
     }
 
     /** The number of trials that reproduced the failure, and the total. */

@@ -10,31 +10,34 @@ import java.util.List;
  * A shrunk run, formatted as a Java entry for {@link io.schism.harness.bugs.BugLedger}. Immutable.
  *
  * @param name the name of the bug
- * @param guilty the smallest failing run
- * @param healthy the control run, which has other settings and always passed
+ * @param reproduction the smallest failing run
+ * @param control the control run, which has other settings and always passed
  * @param found how often the failing run reproduced the bug
  */
-record LedgerRow(String name, Setup guilty, Setup healthy, Count found) {
+record LedgerRow(String name, Setup reproduction, Setup control, Count found) {
     /** Returns the source code, with placeholders for the explanation and the duration. */
     String java() {
         String faults = String.join(
                 ", ",
-                guilty.faults().stream().map(fault -> fault.label()).distinct().toList());
+                reproduction.faults().stream()
+                        .map(fault -> fault.label())
+                        .distinct()
+                        .toList());
         return """
-                row("%s", "%s", "%s")
-                        .breaks("%s", "HOW IT IS BROKEN, IN A SENTENCE")
-                        .guilty("%s")
-                        .healthy("%s")
-                        .convicted(%d, %d, SECONDS),
+                entry("%s", "%s", "%s")
+                        .breaks("%s", "DESCRIBE THE MECHANISM OF THE BUG")
+                        .reproduction("%s")
+                        .control("%s")
+                        .reproduced(%d, %d, SECONDS),
                 """.formatted(
                         name,
-                        guilty.options().get("system"),
+                        reproduction.options().get("system"),
                         faults.isEmpty() ? "none" : faults,
-                        Systems.workload(String.valueOf(guilty.options().get("workload")))
+                        Systems.workload(String.valueOf(reproduction.options().get("workload")))
                                 .description()
                                 .promise(),
-                        arguments(guilty),
-                        arguments(healthy),
+                        arguments(reproduction),
+                        arguments(control),
                         found.failed(),
                         found.runs());
     }

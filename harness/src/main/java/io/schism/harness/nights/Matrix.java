@@ -138,7 +138,7 @@ record Matrix(
 
         private static String missingSystem() {
             throw new IllegalArgumentException(
-                    "a target has no system; write system: and one of " + String.join(", ", Systems.names()));
+                    "a target has no system; set system: to one of " + String.join(", ", Systems.names()));
         }
     }
 
@@ -177,7 +177,10 @@ record Matrix(
             double percent = share == null ? 0 : share * 100;
             return errors.filter(most -> percent > most)
                     .map(most -> String.format(
-                            Locale.ROOT, "errors without a fault were %.2f %%, over the limit of %s %%", percent, most))
+                            Locale.ROOT,
+                            "the error rate outside faults was %.2f %%, over the limit of %s %%",
+                            percent,
+                            most))
                     .map(message -> new Exceeded("errors", message));
         }
 
@@ -240,7 +243,7 @@ record Matrix(
     /** Rejects an explicitly empty list, which would unexpectedly select everything, as an omitted list does. */
     private static <T> List<T> copy(String name, @Nullable List<T> list) {
         if (list != null && list.isEmpty()) {
-            throw new WrongValue("/" + name, name + " is empty; leave it out to test everything");
+            throw new WrongValue("/" + name, name + " is empty; omit it to test everything");
         }
         return list == null ? List.of() : List.copyOf(list);
     }
@@ -272,16 +275,13 @@ record Matrix(
         }
         List<String> parts = new ArrayList<>();
         if (!missing.isEmpty()) {
-            parts.add(String.join("; ", missing) + " (a longer --budget gives time for more)");
+            parts.add(String.join("; ", missing) + " (increase --budget to cover more)");
         }
         if (!unavailable.isEmpty()) {
             parts.add(String.join("; ", unavailable)
-                    + " (not available on any target; the first lines of the output say why)");
+                    + " (not available on any target; see the start of the output for the reason)");
         }
-        return parts.isEmpty()
-                ? ""
-                : "not tested, although the file names "
-                        + (missing.size() + unavailable.size() == 1 ? "it: " : "them: ") + String.join("; ", parts);
+        return parts.isEmpty() ? "" : "listed in the matrix but not tested: " + String.join("; ", parts);
     }
 
     /** Returns whether {@code name}, a family or a variant, selects one of the {@code family:variant} names. */

@@ -47,7 +47,8 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
         try {
             text = Files.readString(file);
         } catch (IOException e) {
-            throw new IllegalArgumentException("--matrix " + file + " cannot be read; give a file that exists", e);
+            throw new IllegalArgumentException(
+                    "--matrix " + file + " cannot be read; check the path and its permissions", e);
         }
         MatrixFile read = new MatrixFile(file, text, Map.of());
         try {
@@ -118,13 +119,13 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
     private static String belongs(String part) {
         String name = part.replaceAll("(/\\d+)?$", "").replaceAll(".*/", "");
         return switch (name) {
-            case "targets" -> "targets are written as [{system: ratis}, {system: etcd, version: \"3.5\"}]";
+            case "targets" -> "targets must be a list such as [{system: ratis}, {system: etcd, version: \"3.5\"}]";
             case "workloads", "faults", "accept" -> name + " must be a list of names, such as [a, b]";
-            case "set" -> "set must hold settings, such as {read: default}";
-            case "limits" -> "limits are written as {p99: 2s, outage: 15s, errors: 1%}";
+            case "set" -> "set must be a map of settings, such as {read: default}";
+            case "limits" -> "limits must be a map such as {p99: 2s, outage: 15s, errors: 1%}";
             case "weight" -> "weight must be a whole number";
             case "" -> "the file must have keys such as targets, workloads and faults";
-            default -> name + " must be a single word";
+            default -> name + " must be a single value";
         };
     }
 
@@ -139,7 +140,10 @@ record MatrixFile(Path path, String text, Map<String, Integer> lines) {
                 lines.putIfAbsent(part, parser.currentTokenLocation().getLineNr());
                 if (parser.currentToken() == JsonToken.VALUE_NULL) {
                     throw new MatrixFile(file, text, lines)
-                            .wrong(part, part.substring(part.lastIndexOf('/') + 1) + " has no value; leave it out");
+                            .wrong(
+                                    part,
+                                    part.substring(part.lastIndexOf('/') + 1)
+                                            + " has no value; set one or remove the key");
                 }
             }
         }

@@ -47,7 +47,7 @@ public final class MergedNight {
             for (NightRun run : NightFolder.at(part).runs()) {
                 if (!seen.add(identity(run))) {
                     throw new IllegalArgumentException(
-                            part + " holds runs that another part holds too; name each part once");
+                            part + " contains runs that are also in another shard; specify each shard only once");
                 }
                 runs.add(moved(run, name(i)));
             }
@@ -77,7 +77,7 @@ public final class MergedNight {
         Matrix first = MatrixFile.of(NightFolder.at(parts.get(0)));
         for (Path part : parts) {
             if (!MatrixFile.of(NightFolder.at(part)).asksTheSame(first)) {
-                throw new IllegalArgumentException(part + " was made with another --matrix than " + parts.get(0)
+                throw new IllegalArgumentException(part + " used a different --matrix than " + parts.get(0)
                         + "; merge only shards of one campaign");
             }
         }
@@ -91,10 +91,10 @@ public final class MergedNight {
         int all = shares.stream().mapToInt(NightPart::parts).max().orElse(0);
         Stream<String> absent = IntStream.rangeClosed(1, all)
                 .filter(part -> shares.stream().noneMatch(share -> share.part() == part))
-                .mapToObj(part -> "part " + part + " is missing");
+                .mapToObj(part -> "shard " + part + " is missing");
         Stream<String> unfinished = shares.stream()
                 .filter(share -> !share.missing().isEmpty())
-                .map(share -> "part " + share.part() + ": " + share.missing());
+                .map(share -> "shard " + share.part() + ": " + share.missing());
         return Stream.concat(absent, unfinished).reduce((some, next) -> some + ", " + next);
     }
 

@@ -146,7 +146,7 @@ public final class Night {
         this.matrix = matrix.map(MatrixFile::read).orElse(Matrix.ALL);
         this.places = findPlaces.apply(this.matrix, narrator);
         if (places.stream().noneMatch(Place::usable)) {
-            throw new EnvironmentException("nothing can be tested here; the lines above say why");
+            throw new EnvironmentException("nothing can be tested on this machine; see the skipped targets above");
         }
         this.schism = List.copyOf(schism);
         this.shard = shard;
@@ -261,8 +261,8 @@ public final class Night {
             return "the campaign was stopped after " + spentOfBudget();
         }
         if (made == 0) {
-            return "this command tested nothing: " + spentOfBudget() + " elapsed, and a run takes about "
-                    + Amounts.duration(usual().toNanos()) + "; give a longer --budget";
+            return "no run was executed: " + spentOfBudget() + " elapsed, and a run takes about "
+                    + Amounts.duration(usual().toNanos()) + "; increase --budget";
         }
         return shards > 1 ? "" : matrix.untested(places, folder.runs());
     }
@@ -277,7 +277,7 @@ public final class Night {
             try {
                 DockerCleanup cleanup = new DockerCleanup(DockerEngine.connect());
                 lost.forEach(run -> cleanup.remove(Optional.of(DockerCleanup.name(run)))
-                        .forEach(thing -> narrator.accept("removed " + thing + ", left by " + run)));
+                        .forEach(thing -> narrator.accept("removed " + thing + ", leaked by " + run)));
             } catch (EnvironmentException e) {
                 narrator.accept(String.valueOf(e.getMessage()));
             }
@@ -411,7 +411,7 @@ public final class Night {
     /** Searches for the smallest run that fails in the same way. */
     private void shrink(NightRun run, Duration share) {
         if (share.compareTo(LEAST_TO_SHRINK) < 0) {
-            narrator.accept("no time to shrink " + run.directory() + "; ./schism shrink does it");
+            narrator.accept("not enough time left to shrink " + run.directory() + "; run ./schism shrink on it later");
             return;
         }
         try {

@@ -37,7 +37,7 @@ record NightPart(int part, int parts, long spentMs, String missing) {
         }
         try {
             return Optional.of(Json.read(Files.readString(file), NightPart.class)
-                    .orElseThrow(() -> new EnvironmentException(file + " is damaged; delete it to go on")));
+                    .orElseThrow(() -> new EnvironmentException(file + " is corrupt; delete it to continue")));
         } catch (IOException e) {
             throw new EnvironmentException("cannot read " + file + ": " + e.getMessage(), e);
         }

@@ -52,7 +52,7 @@ final class NightPlan {
     List<String> lines(long runs) {
         List<String> lines = new ArrayList<>();
         for (Place place : places) {
-            lines.add(place.name() + ", by " + String.join(" ", place.options()));
+            lines.add(place.name() + ": " + String.join(" ", place.options()));
             lines.add("  workloads  " + String.join(", ", place.workloads()));
             lines.add("  faults     " + faults(place));
         }

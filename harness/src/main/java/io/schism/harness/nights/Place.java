@@ -73,7 +73,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
                 matrix.places().isEmpty() ? everywhere(matrix, narrator) : named(matrix, trusted, narrator);
         places.stream()
                 .filter(place -> !place.usable())
-                .forEach(place -> narrator.accept("left out " + place.name + ": none of the "
+                .forEach(place -> narrator.accept("skipped " + place.name + ": none of the "
                         + (place.workloads.isEmpty() ? "workloads" : "faults") + " in the matrix is supported"));
         return places;
     }
@@ -112,7 +112,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
             }
             if (places.stream().anyMatch(other -> other.name.equals(place.name))) {
                 throw matrix.file()
-                        .wrong(part, "duplicate target " + place.name + "; to give one more runs, write weight: 2");
+                        .wrong(part, "duplicate target " + place.name + "; to run a target more often, set weight: 2");
             }
             places.add(place);
         }
@@ -149,7 +149,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
                 if (finding.works()) {
                     places.addAll(in(finding.name(), matrix, narrator));
                 } else {
-                    narrator.accept("left out " + finding.name() + ": " + finding.words());
+                    narrator.accept("skipped " + finding.name() + ": " + finding.words());
                 }
             }
         }
@@ -163,14 +163,14 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
                 continue;
             }
             if (system.programs().isEmpty()) {
-                narrator.accept("left out " + system.name() + ": it is not on this machine; see ./schism doctor");
+                narrator.accept("skipped " + system.name() + ": not installed; see ./schism doctor");
             }
             for (Optional<String> program : system.programs()) {
                 try {
                     places.add(probed(
                             new Entry(system.name(), environment, List.of(), program, Map.of(), 1), matrix, narrator));
                 } catch (EnvironmentException missing) {
-                    narrator.accept("left out " + system.name()
+                    narrator.accept("skipped " + system.name()
                             + program.map(" "::concat).orElse("") + ": " + missing.getMessage());
                 }
             }
@@ -194,7 +194,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
                 .toList();
         String version = entry.version().filter(name -> !name.contains("/")).orElse("");
         Place place = of(entry, matrix, version, needs -> true, faults, narrator);
-        narrator.accept(place.name + " was not probed, because --list executes nothing that the file names;"
+        narrator.accept(place.name + " was not probed, because --list runs no program named in the matrix;"
                 + " it may have fewer workloads and faults than listed");
         return place;
     }
@@ -231,7 +231,7 @@ record Place(String name, List<String> options, List<String> workloads, List<Str
         List<String> available = available(faults);
         for (String fault : matrix.faults()) {
             if (!Matrix.selectsAny(fault, available)) {
-                narrator.accept("left out " + fault + " on " + name + ": " + whyUnavailable(fault, faults));
+                narrator.accept("skipped " + fault + " on " + name + ": " + whyUnavailable(fault, faults));
             }
         }
         return new Place(

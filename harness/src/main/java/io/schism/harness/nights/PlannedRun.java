@@ -65,8 +65,8 @@ record PlannedRun(String place, String workload, List<String> faults, List<Strin
                 rate = Math.max(LOWEST_RATE, Math.min(HIGHEST_RATE, rate));
             }
         }
-        List<String> paced = new ArrayList<>(arguments);
-        paced.addAll(List.of(RATE, Long.toString(Math.round(rate))));
-        return new PlannedRun(place, workload, faults, paced);
+        List<String> withRate = new ArrayList<>(arguments);
+        withRate.addAll(List.of(RATE, Long.toString(Math.round(rate))));
+        return new PlannedRun(place, workload, faults, withRate);
     }
 }

@@ -44,7 +44,8 @@ public final class Shrink {
     private static final String STEPS = "steps.md";
 
     private static final String UNFINISHED =
-            "\nThe search did not come to its end, so a smaller run may do. ./schism shrink continues it.\n";
+            "\nThe search did not finish, so a smaller run may exist. Run ./schism shrink to resume it.\n";
+    private static final String CONTROL_HINT = "Use --control KEY=VALUE to name a setting that avoids the bug.";
     /** The maximum number of trials that estimate the initial failure rate. */
     private static final int FIRST = 6;
     /** The maximum number of trials with only the faults that were active during the violation. */
@@ -93,7 +94,7 @@ public final class Shrink {
         Optional<CheckResult> verdict = run.readVerdict();
         if (verdict.map(CheckResult::verdict).orElse(Verdict.UNKNOWN) != Verdict.INVALID) {
             throw new IllegalArgumentException(
-                    run.path() + " is not invalid, so there is nothing to shrink; give a run that is");
+                    run.path() + " is not invalid, so there is nothing to shrink; specify an invalid run");
         }
         RunInfo info = run.readInfo()
                 .orElseThrow(
@@ -110,7 +111,7 @@ public final class Shrink {
         try {
             Files.createDirectories(folder);
         } catch (IOException e) {
-            throw new EnvironmentException("cannot make " + folder + ": " + e.getMessage(), e);
+            throw new EnvironmentException("cannot create " + folder + ": " + e.getMessage(), e);
         }
         this.check = new FailureCheck(folder.resolve("tries.jsonl"));
     }
@@ -160,7 +161,7 @@ public final class Shrink {
      * @return the steps to reproduce the failure; empty if it was not reproduced
      */
     public Optional<String> run() {
-        narrator.accept("looking for the smallest run that still fails with " + anomaly + ", from "
+        narrator.accept("searching for the smallest run that reproduces " + anomaly + ", starting from "
                 + Amounts.count(first.faults().size(), "fault") + " on "
                 + Amounts.count(first.number(Setup.NODES), "node"));
         boolean complete = false;
@@ -171,23 +172,23 @@ public final class Shrink {
             for (int i = 0; i < FIRST && failed < 2 + i / 3; i++) {
                 failed += check.once(begin, () -> fails(begin)) ? 1 : 0;
             }
-            narrator.accept(
-                    (begin.equals(first) ? "as it is, it fails in " : "with these it fails in ") + check.odds(begin));
+            narrator.accept((begin.equals(first) ? "the original plan fails in " : "the reduced plan fails in ")
+                    + check.odds(begin));
             if (check.count(begin).failed() > 0) {
                 rate = check.rate(begin);
                 complete = reduce();
             }
         } catch (TimeUpException e) {
             interrupted = true;
-            narrator.accept((stopped ? "stopped" : "the time is up") + "; run the same command to resume");
+            narrator.accept((stopped ? "stopped" : "time budget exhausted") + "; run the same command to resume");
         }
         boolean failedAgain = check.count(smallest).failed() > 0;
         AtomicFile.write(folder.resolve("plan.jsonl"), smallest.plan());
         String steps = failedAgain
                 ? steps() + (complete ? "" : UNFINISHED)
                 : interrupted
-                        ? "The time ran out before the run failed again. ./schism shrink continues the search.\n"
-                        : "Repeated with the same plan, it did not fail again: " + check.odds(first) + ".\n";
+                        ? "The time budget ran out before the failure was reproduced. Run ./schism shrink to resume the search.\n"
+                        : "The failure was not reproduced: the original plan failed in " + check.odds(first) + ".\n";
         if (!stopped) {
             // A campaign treats a run without this file as not yet shrunk.
             AtomicFile.write(folder.resolve(STEPS), steps);
@@ -216,11 +217,11 @@ public final class Shrink {
         narrator.accept("trying only the faults active during the violation: " + faults(likeliest.faults()));
         for (int i = 0; i < AT_ONCE; i++) {
             if (check.once(likeliest, () -> fails(likeliest))) {
-                narrator.accept("enough:     the other " + Amounts.count(left, "fault") + " can be left out");
+                narrator.accept("accepted: removed the other " + Amounts.count(left, "fault"));
                 return true;
             }
         }
-        narrator.accept("not enough: it fails in " + check.odds(likeliest));
+        narrator.accept("rejected: fails in " + check.odds(likeliest));
         return false;
     }
 
@@ -242,7 +243,9 @@ public final class Shrink {
             smallest.faults().forEach(this::shorten);
             Duration enough =
                     Duration.ofSeconds(smallest.end().plus(AFTER_THE_LAST).toSeconds() + 1);
-            take(smallest.with(Setup.TIME_LIMIT, enough.toSeconds() + "s"), enough.toSeconds() + " s");
+            take(
+                    smallest.with(Setup.TIME_LIMIT, enough.toSeconds() + "s"),
+                    "time limit of " + enough.toSeconds() + " s");
             clients = smallest.number(Setup.CONCURRENCY);
             while (clients > FEW_CLIENTS
                     && take(
@@ -252,7 +255,7 @@ public final class Shrink {
             }
             return true;
         } catch (EnvironmentException e) {
-            narrator.accept(e.getMessage() + "; this is the smallest so far");
+            narrator.accept(e.getMessage() + "; keeping the smallest run found so far");
             return false;
         }
     }
@@ -291,30 +294,34 @@ public final class Shrink {
      * Formats the smallest run as a known bug, after checking that a control run with other settings passes. Call this
      * after {@link #run}.
      *
-     * @param healthy the settings of the control run; empty for the system's defaults
+     * @param controlSettings the settings of the control run; empty for the system's defaults
      * @return the entry and the path of its plan, or the reason why there is no entry
      */
-    public String asBug(String name, Map<String, String> healthy) {
-        Setup twin = smallest.withSettings(healthy);
+    public String asBug(String name, Map<String, String> controlSettings) {
+        Setup twin = smallest.withSettings(controlSettings);
         if (twin.settings().equals(smallest.settings())) {
-            return "No row: the run has no settings that differ from the control run's. Use --control KEY=VALUE to name a setting that makes it pass.";
+            return "No known-bug entry: the control run would have the same settings as the failing run. "
+                    + CONTROL_HINT;
         }
         try {
             // If the control failed equally often, this many runs would all pass with a probability of at most 5%.
-            long enough =
+            long requiredRuns =
                     Math.round(Math.ceil(Math.log(FailureCheck.WRONGLY_ACCEPTED) / Math.log(1 - check.rate(smallest))));
-            for (long i = 0; i < enough; i++) {
+            for (long i = 0; i < requiredRuns; i++) {
                 // An unknown verdict does not count as a pass.
                 if (check.once(twin, () -> attempt(twin).verdict() != Verdict.VALID)) {
-                    return "No row: with " + (healthy.isEmpty() ? "default settings" : settings(healthy))
-                            + " it does not pass. Use --control KEY=VALUE to name a setting that makes it pass.";
+                    return "No known-bug entry: the control run with "
+                            + (controlSettings.isEmpty() ? "default settings" : settings(controlSettings))
+                            + " did not pass. " + CONTROL_HINT;
                 }
             }
         } catch (TimeUpException e) {
-            return "No row: the budget ran out before the control run had passed often enough. Retry with a longer --budget.";
+            return "No known-bug entry: the time budget ran out before enough control runs had passed. "
+                    + "Retry with a longer --budget.";
         }
         AtomicFile.write(folder.resolve(name + ".jsonl"), smallest.plan());
-        return "The control passed in " + check.count(twin).runs() + " runs. Add this entry to the known bugs, with "
+        return "The control passed in " + Amounts.count(check.count(twin).runs(), "run")
+                + ". Add this entry to the known bugs, with "
                 + folder.resolve(name + ".jsonl") + " as a built-in plan:\n\n"
                 + new LedgerRow(name, smallest, twin, check.count(smallest)).java();
     }
@@ -328,7 +335,7 @@ public final class Shrink {
     /** Adopts the smaller setup if it still reproduces the failure. */
     private boolean take(Setup smaller, String words) {
         boolean fails = check.stillFails(smaller, rate, () -> fails(smaller));
-        narrator.accept((fails ? "enough:     " : "not enough: ") + words + ", fails in " + check.odds(smaller));
+        narrator.accept((fails ? "accepted: " : "rejected: ") + words + ", fails in " + check.odds(smaller));
         if (fails) {
             smallest = smaller;
             // A smaller setup may fail more often, which lets the following steps decide with fewer runs.
@@ -373,31 +380,32 @@ public final class Shrink {
     private String steps() {
         FaultCatalog catalog = FaultCatalog.standard();
         List<String> steps = new ArrayList<>();
-        steps.add("Start " + smallest.options().get(Setup.NODES) + " nodes of "
+        steps.add("Start " + Amounts.count(smallest.number(Setup.NODES), "node") + " of "
                 + smallest.options().get("system")
                 + (smallest.settings().isEmpty() ? "" : " with " + settings(smallest.settings())) + ".");
-        steps.add("Let " + smallest.options().get(Setup.CONCURRENCY) + " clients "
+        steps.add("For " + smallest.options().get(Setup.TIME_LIMIT) + ", let "
+                + Amounts.count(smallest.number(Setup.CONCURRENCY), "client") + " "
                 + Workloads.all().stream()
                         .filter(workload ->
                                 workload.name().equals(smallest.options().get("workload")))
                         .map(workload -> workload.description().clients())
                         .findFirst()
-                        .orElse("work")
-                + ", for " + smallest.options().get(Setup.TIME_LIMIT) + ".");
+                        .orElse("run the workload")
+                + ".");
         for (PlannedFault fault : smallest.faults()) {
             steps.add("At " + seconds(fault.at())
                     + (fault.hold().isZero() ? "" : ", for " + seconds(fault.hold())) + ": "
                     + catalog.variant(fault.fault(), fault.variant()).summary()
                     + " " + oddsWithout(fault));
         }
-        StringBuilder text = new StringBuilder("# Steps to see " + anomaly + "\n\n");
+        StringBuilder text = new StringBuilder("# Steps to reproduce " + anomaly + "\n\n");
         for (int i = 0; i < steps.size(); i++) {
             text.append(i + 1).append(". ").append(steps.get(i)).append('\n');
         }
-        return text.append("\nThis fails in " + check.odds(smallest) + "; the bounds hold with 95 % confidence. ")
+        return text.append("\nThis fails in " + check.odds(smallest) + ". Ranges are 95 % confidence intervals. ")
                 .append(String.format(
                         Locale.ROOT,
-                        "A step was left out only after repeated runs; each such decision has an error probability of %.0f %%.%n%n",
+                        "Each reduction was confirmed by repeated runs, with an error probability of %.0f %%.%n%n",
                         100 * FailureCheck.WRONGLY_ACCEPTED))
                 .append("```\n./schism "
                         + CommandLine.of(process.typed(smallest.arguments(folder.resolve("plan.jsonl")))) + "\n```\n")
@@ -412,8 +420,8 @@ public final class Shrink {
                 .toList();
         Setup without = allFaults.with(others);
         return !check.tried(without)
-                ? "It was not tried without this."
-                : "Without this it failed in " + check.odds(without) + ".";
+                ? "No run omitted this fault."
+                : "Without this fault, the test failed in " + check.odds(without) + ".";
     }
 
     private static String settings(Map<String, String> settings) {

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the reproductions of {@code docs/found} as a reader would: with Maven and nothing else of Schism. */
+/** Runs the reproducers in {@code docs/found} as a reader would: with Maven only, without Schism. */
 @Tag("soak")
 final class FoundBugsTest {
     private static final Path REPRODUCTIONS = Path.of("../docs/found/ratis");
-    /** Elections are a matter of chance, and on a busy machine the old leader may step down too early. */
+    /** Elections are random, and on a busy machine the old leader may step down too early. */
     private static final int ATTEMPTS = 3;
     /** Maven's error messages for a failed download. */
     private static final List<String> UNREACHABLE =
@@ -45,12 +45,12 @@ final class FoundBugsTest {
     @ValueSource(
             strings = {"stale-read", "late-answers", "lost-write", "diverged-follower", "leader-without-followers"})
     void showsTheBugAndNotInItsControl(String bug) throws Exception {
-        Run guilty = Run.of("exec:java", "-Dbug=" + bug);
-        for (int attempt = 1; attempt < ATTEMPTS && guilty.exitCode() == 1; attempt++) {
-            guilty = Run.of("exec:java", "-Dbug=" + bug);
+        Run reproduction = Run.of("exec:java", "-Dbug=" + bug);
+        for (int attempt = 1; attempt < ATTEMPTS && reproduction.exitCode() == 1; attempt++) {
+            reproduction = Run.of("exec:java", "-Dbug=" + bug);
         }
-        assertThat(guilty.output()).contains("RESULT reproduced");
-        assertThat(guilty.exitCode()).isZero();
+        assertThat(reproduction.output()).contains("RESULT reproduced");
+        assertThat(reproduction.exitCode()).isZero();
 
         Run control = Run.of("exec:java", "-Dbug=" + bug, "-Dcontrol");
         assertThat(control.output()).contains("RESULT not reproduced");
@@ -70,7 +70,7 @@ final class FoundBugsTest {
         }
     }
 
-    /** One call of Maven in the copied project. */
+    /** One Maven invocation in the copied project. */
     private record Run(int exitCode, String output) {
         static Run of(String... arguments) throws IOException, InterruptedException {
             List<String> command = new ArrayList<>(List.of("mvn", "--quiet", "--batch-mode"));
@@ -82,7 +82,7 @@ final class FoundBugsTest {
                     .redirectOutput(output.toFile())
                     .start();
             try {
-                assertThat(maven.waitFor(5, TimeUnit.MINUTES)).as("mvn ends").isTrue();
+                assertThat(maven.waitFor(5, TimeUnit.MINUTES)).as("mvn exits").isTrue();
             } finally {
                 maven.destroyForcibly();
             }

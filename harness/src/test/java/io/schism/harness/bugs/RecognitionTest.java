@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Each signature is tested with its bug and with look-alikes that it must not confirm. In every run, n3 leads term 2
- * and n1 leads term 3 from second 19. Process 0 talks to n1, 1 to n2, and 2 to n3.
+ * and n1 leads term 3 from second 19. Processes 0, 1 and 2 connect to n1, n2 and n3.
  */
 class RecognitionTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -124,7 +124,7 @@ class RecognitionTest {
         "3.7.5,  pause,     10, 2, etcd-leases-after-pause",
         "3.7.5,  partition, 10, 2, etcd-leases-after-partition",
         "3.4.23, disk,      10, 2, etcd-renewed-leases",
-        // A leader that waits for its disk was fixed in 3.5.13, so this is a regression.
+        // The bug of a leader blocked on fsync was fixed in 3.5.13, so this would be a regression.
         "3.7.5,  disk,      10, 2, resembles etcd-leases-after-pause",
         "3.8.0,  partition, 10, 2, resembles etcd-leases-after-partition",
         // The old leader never knew the lease.
@@ -315,7 +315,7 @@ class RecognitionTest {
                 Map.of("n1", 9L, "n2", 9L, "n3", 9L)));
     }
 
-    /** Adds a call that succeeds at once. Calls at the same second follow each other. */
+    /** Adds a call that succeeds immediately. Calls at the same second are sequential. */
     private void call(
             @Nullable String key,
             int process,

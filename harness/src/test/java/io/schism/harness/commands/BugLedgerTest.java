@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks the arguments of every row without running them. */
+/** Checks the arguments of every known bug without running them. */
 class BugLedgerTest {
     @Test
     void hasNoNameTwice() {
@@ -30,7 +30,7 @@ class BugLedgerTest {
     }
 
     @ParameterizedTest
-    @MethodSource("sides")
+    @MethodSource("commandLines")
     void canBeRun(String name, List<String> arguments) {
         List<String> words = new ArrayList<>(List.of("test"));
         words.addAll(arguments);
@@ -43,7 +43,7 @@ class BugLedgerTest {
             switch (arguments.get(i)) {
                 case "--workload" -> assertThat(Workloads.named(value).name()).isEqualTo(value);
                 case "--faults" -> FaultCatalog.standard().parse(value);
-                case "--plan" -> plan(value);
+                case "--plan" -> assertPlanIsValid(value);
                 case "--set" ->
                     settings.put(value.substring(0, value.indexOf('=')), value.substring(value.indexOf('=') + 1));
                 default -> {}
@@ -57,22 +57,22 @@ class BugLedgerTest {
 
     @Test
     void refusesAPlanThatIsNotInTheLedger() {
-        assertThatThrownBy(() -> BugPlans.lines("builtin:of-nobody"))
+        assertThatThrownBy(() -> BugPlans.lines("builtin:no-such-plan"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("builtin:of-nobody");
+                .hasMessageContaining("builtin:no-such-plan");
         assertThat(BugPlans.lines("faults.jsonl")).isEmpty();
     }
 
-    private static List<Object[]> sides() {
-        List<Object[]> sides = new ArrayList<>();
+    private static List<Object[]> commandLines() {
+        List<Object[]> commandLines = new ArrayList<>();
         BugLedger.all().forEach(bug -> {
-            sides.add(new Object[] {bug.name(), bug.guilty()});
-            sides.add(new Object[] {bug.name() + ", healthy", bug.healthy()});
+            commandLines.add(new Object[] {bug.name(), bug.reproduction()});
+            commandLines.add(new Object[] {bug.name() + ", control", bug.control()});
         });
-        return sides;
+        return commandLines;
     }
 
-    private static void plan(String name) {
+    private static void assertPlanIsValid(String name) {
         ObjectMapper json = new ObjectMapper();
         List<Map<String, Object>> lines = new ArrayList<>();
         BugPlans.lines(name).orElseThrow().forEach(line -> {

@@ -16,36 +16,39 @@ class BugReportTest {
     @ParameterizedTest
     @CsvSource({
         // expected outcome, exit codes of the attempts, exit code of the control run, as expected
-        "CONVICTED, 1,     0, true",
-        "CONVICTED, 0 0 1, 0, true",
-        "CONVICTED, 2 1,   0, true",
-        "CONVICTED, 0 0,   0, false",
-        "CONVICTED, 2,     0, false",
-        "CONVICTED, 70,    0, false",
-        "CONVICTED, 1,     1, false",
-        "CONVICTED, 1,     2, false",
-        "CONVICTED, 1,     70, false",
-        "HUNTED,    0,     0, true",
-        "HUNTED,    1,     0, true",
-        "HUNTED,    70,    0, false",
-        "HUNTED,    0,     1, false",
+        "REPRODUCED, 1,     0, true",
+        "REPRODUCED, 0 0 1, 0, true",
+        "REPRODUCED, 2 1,   0, true",
+        "REPRODUCED, 0 0,   0, false",
+        "REPRODUCED, 2,     0, false",
+        "REPRODUCED, 70,    0, false",
+        "REPRODUCED, 1,     1, false",
+        "REPRODUCED, 1,     2, false",
+        "REPRODUCED, 1,     70, false",
+        "SUSPECTED,  0,     0, true",
+        "SUSPECTED,  1,     0, true",
+        "SUSPECTED,  70,    0, false",
+        "SUSPECTED,  0,     1, false",
     })
-    void comparesTheRunsWithWhatTheRowExpects(Expected expected, String guilty, int healthy, boolean asExpected) {
-        BugReport report = report(expected, guilty, healthy);
+    void comparesTheRunsWithWhatTheRowExpects(
+            Expected expected, String attemptExits, int controlExit, boolean asExpected) {
+        BugReport report = report(expected, attemptExits, controlExit);
 
         assertThat(report.asExpected()).isEqualTo(asExpected);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 0, false", "1, 2, false", "2 2, 0, false", "70, 0, false", "2 0, 0, true", "1, 1, true"})
-    void isContradictedOnlyByDefiniteVerdicts(String guilty, int healthy, boolean contradicted) {
-        assertThat(report(Expected.CONVICTED, guilty, healthy).contradicted()).isEqualTo(contradicted);
+    void isContradictedOnlyByDefiniteVerdicts(String attemptExits, int controlExit, boolean contradicted) {
+        assertThat(report(Expected.REPRODUCED, attemptExits, controlExit).contradicted())
+                .isEqualTo(contradicted);
     }
 
     @ParameterizedTest
     @CsvSource({"1, 0, false", "0, 0, false", "2, 1, false", "70, 0, true", "1, 70, true", "64, 0, true"})
-    void knowsWhenASideCouldNotBeRun(String guilty, int healthy, boolean broken) {
-        assertThat(report(Expected.CONVICTED, guilty, healthy).broken()).isEqualTo(broken);
+    void knowsWhenASideCouldNotBeRun(String attemptExits, int controlExit, boolean broken) {
+        assertThat(report(Expected.REPRODUCED, attemptExits, controlExit).broken())
+                .isEqualTo(broken);
     }
 
     @ParameterizedTest
@@ -54,24 +57,26 @@ class BugReportTest {
         "1,       '1 of 1 runs invalid, 10 s'",
         "0 1 1 1, '3 of 4 runs invalid, 30 s'",
     })
-    void givesTheMedianOfTheConvictedRuns(String guilty, String figures) {
-        assertThat(report(Expected.CONVICTED, guilty, 0).measured().words()).isEqualTo(figures);
+    void givesTheMedianOfTheConvictedRuns(String attemptExits, String figures) {
+        assertThat(report(Expected.REPRODUCED, attemptExits, 0).measured().words())
+                .isEqualTo(figures);
     }
 
     @Test
     void saysWhenTheFirstContradictionWasComplete() {
-        assertThat(report(Expected.CONVICTED, "0 1 1 1", 0).contradictedAfter()).contains("3.0");
-        assertThat(report(Expected.CONVICTED, "0 0", 0).contradictedAfter()).isEmpty();
+        assertThat(report(Expected.REPRODUCED, "0 1 1 1", 0).contradictedAfter())
+                .contains("3.0");
+        assertThat(report(Expected.REPRODUCED, "0 0", 0).contradictedAfter()).isEmpty();
     }
 
     /** The first run takes 10 s, the next 20 s, and so on. */
-    private static BugReport report(Expected expected, String guilty, int healthy) {
+    private static BugReport report(Expected expected, String attemptExits, int controlExit) {
         KnownBug bug = new KnownBug(
-                "row",
+                "name",
                 "software",
                 List.of(),
                 "fault",
-                "promise",
+                "guarantee",
                 "explanation",
                 List.of(),
                 expected,
@@ -80,11 +85,11 @@ class BugReportTest {
                 List.of(),
                 new Measured(1, 1, 1),
                 null);
-        String[] exits = guilty.split(" ");
+        String[] exits = attemptExits.split(" ");
         List<BugReport.Trial> trials = IntStream.range(0, exits.length)
                 .mapToObj(run -> trial(Integer.parseInt(exits[run]), run + 1L))
                 .toList();
-        return new BugReport(bug, trials, trial(healthy, 1));
+        return new BugReport(bug, trials, trial(controlExit, 1));
     }
 
     private static BugReport.Trial trial(int exit, long number) {

@@ -50,8 +50,8 @@ class BugsCommandTest {
         assertThat(run.exit()).isZero();
         assertThat(run.out())
                 .contains(bug.promise(), bug.explanation())
-                .contains("./schism test " + String.join(" ", bug.guilty()))
-                .contains("./schism test " + String.join(" ", bug.healthy()));
+                .contains("./schism test " + String.join(" ", bug.reproduction()))
+                .contains("./schism test " + String.join(" ", bug.control()));
     }
 
     @Test
@@ -97,10 +97,10 @@ class BugsCommandTest {
     void endsWithTheCurrentRunWhenStopped(@TempDir Path folder) throws Exception {
         Needs.etcd();
         Path runs = folder.resolve("runs");
-        Path told = folder.resolve("told.log");
+        Path told = folder.resolve("bugs.log");
         Process bugs = OwnJvm.start(told, "bugs", "naive-bank", "--repeat", "50", "--runs", runs.toString());
         Await.until(
-                "a run has begun",
+                "a run has started",
                 Duration.ofMinutes(3),
                 () -> histories(runs) > 0 ? Optional.of(true) : Optional.empty());
 

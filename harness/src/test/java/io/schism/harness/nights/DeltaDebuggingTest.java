@@ -36,7 +36,7 @@ class DeltaDebuggingTest {
                         .isEqualTo(needed);
             }
         }
-        // 66 pairs; leaving out one after the other would take 12 tests for each
+        // There are 66 pairs. Removing one element at a time would take 12 tests per pair.
         assertThat(tests.get() / 66.0).isLessThan(12);
     }
 

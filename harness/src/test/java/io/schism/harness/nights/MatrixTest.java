@@ -43,7 +43,7 @@ class MatrixTest {
         assertThat(matrix.limits().exceeded(Map.of(NightRun.ERRORS, 0.005))).isEmpty();
         assertThat(matrix.limits().exceeded(Map.of(NightRun.ERRORS, 0.0123)))
                 .contains(new Matrix.Limits.Exceeded(
-                        "errors", "errors without a fault were 1.23 %, over the limit of 0.5 %"));
+                        "errors", "the error rate outside faults was 1.23 %, over the limit of 0.5 %"));
     }
 
     @ParameterizedTest
@@ -58,10 +58,10 @@ class MatrixTest {
             targets: [{system: ratis, environment: ssh}] | 1: environment: ssh and hosts: [a, b, c] must be set together
             targets:\\n  - system: ratis\\n    weight: 0  | 3: weight (0) must be at least 1
             targets:\\n  - system: ratis\\n    weight: two | 3: weight must be a whole number
-            targets: [ratis]                             | 1: targets are written as
+            targets: [ratis]                             | 1: targets must be a list such as
             workloads: register                        | 1: workloads must be a list of names
-            workloads:\\nfaults: [kill]                | 1: workloads has no value; leave it out
-            faults: []                                 | 1: faults is empty; leave it out to test everything
+            workloads:\\nfaults: [kill]                | 1: workloads has no value; set one or remove the key
+            faults: []                                 | 1: faults is empty; omit it to test everything
             targets:\\n  - system: ratis\\n    set:\\n      read: | 4: read has no value
             limits: {p99: fast}                        | 1: limit p99 (fast) is not a duration
             limits:\\n  p99: 1s\\n  errors: few         | 3: limit errors (few) is not a percentage

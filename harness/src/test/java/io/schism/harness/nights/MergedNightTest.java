@@ -62,7 +62,7 @@ class MergedNightTest {
         NightReport report = MergedNight.of(List.of(one, three), whole());
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).startsWith("part 2 is missing");
+        assertThat(report.reason()).startsWith("shard 2 is missing");
     }
 
     @Test
@@ -75,7 +75,7 @@ class MergedNightTest {
         NightReport report = MergedNight.of(List.of(one, two), whole());
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).startsWith("part 2: the campaign was stopped");
+        assertThat(report.reason()).startsWith("shard 2: the campaign was stopped");
     }
 
     @Test
@@ -86,7 +86,7 @@ class MergedNightTest {
 
         assertThatThrownBy(() -> MergedNight.of(List.of(one, two), whole()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("was made with another --matrix");
+                .hasMessageContaining("used a different --matrix");
     }
 
     @Test
@@ -104,7 +104,7 @@ class MergedNightTest {
 
         assertThatThrownBy(() -> MergedNight.of(List.of(one, one), whole()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("name each part once");
+                .hasMessageContaining("specify each shard only once");
     }
 
     @Test

@@ -46,8 +46,8 @@ class NightTest {
             done > "$run/faults.jsonl"
             verdict=%s
             case "$*" in *"read=stale"*) verdict=%s;; esac
-            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"said so\\", \\"checkers\\": []}" > "$run/verdict.json"
-            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"said so\\", \\"directory\\": \\"$run\\"}"
+            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"checkers\\": []}" > "$run/verdict.json"
+            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
             """;
 
     /** Enough for the canary and two runs. */
@@ -73,7 +73,7 @@ class NightTest {
         assertThat(folder().path().resolve("night.html")).content().contains("Passing workloads", "store");
         assertThat(folder().path().resolve("junit.xml")).content().contains("failures=\"0\" errors=\"0\"");
         assertThat(lines)
-                .as("the canary is no failure")
+                .as("the canary is not reported as a failure")
                 .noneMatch(line -> line.contains("invalid"))
                 .anyMatch(line -> line.contains("its stale reads were detected, as expected"));
     }
@@ -122,7 +122,7 @@ class NightTest {
         NightReport again = wholeNight(RUN.formatted("valid", "invalid"), BUDGET);
 
         assertThat(again.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(again.reason()).startsWith("this command tested nothing: ").contains("give a longer --budget");
+        assertThat(again.reason()).startsWith("no run was executed: ").contains("increase --budget");
     }
 
     @Test
@@ -148,15 +148,14 @@ class NightTest {
         List<Place> places = Place.of(asked, lines::add);
 
         assertThat(asked.untested(places, List.of()))
-                .startsWith(
-                        "not tested, although the file names them: ratis 3.3.0, local; ratis 3.3.0 read=logged, local;"
-                                + " lease; set");
+                .startsWith("listed in the matrix but not tested: ratis 3.3.0, local; ratis 3.3.0 read=logged, local;"
+                        + " lease; set");
     }
 
     @Test
     void theListShowsThePlanAndRunsNothing() throws IOException {
         assertThat(Night.preview(folder(), BUDGET, Optional.of(matrix), lines::add))
-                .contains("ratis 3.3.0, local, by --system ratis --env local")
+                .contains("ratis 3.3.0, local: --system ratis --env local")
                 .anyMatch(line -> line.startsWith("  faults     kill (all"));
         assertThat(folder().path()).doesNotExist();
     }
@@ -176,14 +175,14 @@ class NightTest {
                 """.formatted(program, program));
 
         assertThat(Night.preview(folder(), BUDGET, Optional.of(matrix), lines::add))
-                .anyMatch(line -> line.startsWith("etcd " + program + ", local, by "))
-                .anyMatch(line -> line.startsWith("ratis, ssh, by "));
+                .anyMatch(line -> line.startsWith("etcd " + program + ", local: "))
+                .anyMatch(line -> line.startsWith("ratis, ssh: "));
         assertThat(lines).filteredOn(line -> line.contains("was not probed")).hasSize(3);
         assertThat(marker).doesNotExist();
 
         Files.writeString(matrix, "targets: [{system: etcd, version: " + program + "}]\n");
         var unused = Place.of(MatrixFile.read(matrix), line -> {});
-        assertThat(marker).as("a real night probes the program").exists();
+        assertThat(marker).as("a real campaign probes the program").exists();
     }
 
     @Test
@@ -193,8 +192,8 @@ class NightTest {
         NightReport report = wholeNight(RUN.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains("the file names it: packet:loss (not available on any target");
-        assertThat(lines).anyMatch(line -> line.startsWith("left out packet:loss on ratis 3.3.0, local: "));
+        assertThat(report.reason()).contains("but not tested: packet:loss (not available on any target");
+        assertThat(lines).anyMatch(line -> line.startsWith("skipped packet:loss on ratis 3.3.0, local: "));
     }
 
     @Test
@@ -204,7 +203,7 @@ class NightTest {
         NightReport report = wholeNight(pauseHasNoEffect.formatted("valid", "invalid"), BUDGET);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
-        assertThat(report.reason()).contains("the file names it: pause (a longer --budget");
+        assertThat(report.reason()).contains("but not tested: pause (increase --budget");
     }
 
     @Test
@@ -217,12 +216,12 @@ class NightTest {
 
     @Test
     void aRunThatEndsWithoutAVerdictDoesNotEndTheNight() throws IOException {
-        NightReport report = night("#!/bin/sh\necho 'schism: no room' >&2; exit 70\n", 4, 1, 1);
+        NightReport report = night("#!/bin/sh\necho 'schism: disk full' >&2; exit 70\n", 4, 1, 1);
 
         assertThat(report.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(folder().runs())
                 .hasSizeGreaterThan(1)
-                .allMatch(run -> run.reason().equals("no room"));
+                .allMatch(run -> run.reason().equals("disk full"));
     }
 
     @Test
@@ -239,7 +238,7 @@ class NightTest {
 
     @Test
     void takesOverTheRunThatAKilledNightLeft() throws IOException {
-        // Given a campaign that was killed after its third run had begun; that run ended by itself and found a bug
+        // Given a campaign that was killed during its third run, which then finished as an orphan and found a bug
         night(RUN.formatted("valid", "invalid"), 3, 1, 1);
         List<String> lines = Files.readAllLines(folder().path().resolve("night.jsonl"));
         NightRun third = folder().runs().get(2);
@@ -248,7 +247,7 @@ class NightTest {
                 folder().path().resolve("last-run.json"),
                 Json.line(Map.of(
                         "verdict", "invalid",
-                        "reason", "found alone",
+                        "reason", "found by the orphaned run",
                         "directory", folder().path().resolve(third.directory()).toString())));
         List<String> command =
                 new ArrayList<>(List.of("sh", runs.resolve("schism").toString()));
@@ -261,7 +260,7 @@ class NightTest {
         // When
         night(RUN.formatted("valid", "invalid"), 1, 1, 1);
         // Then
-        assertThat(folder().runs().get(2).reason()).isEqualTo("found alone");
+        assertThat(folder().runs().get(2).reason()).isEqualTo("found by the orphaned run");
         assertThat(folder().path().resolve("running.json")).doesNotExist();
     }
 
@@ -296,7 +295,7 @@ class NightTest {
 
     @Test
     void whatShrinkingLeavesOverGoesIntoMoreRuns() throws IOException {
-        // Given an hour of which ten minutes are left, and a new failure that cannot be shrunk
+        // Given a one-hour budget with ten minutes left, and a new failure that cannot be shrunk
         folder().write("nightly.yaml", Files.readString(matrix));
         for (int number = 1; number <= 10; number++) {
             folder().add(new NightRun(
@@ -308,7 +307,7 @@ class NightTest {
                     Instant.now(),
                     Duration.ofMinutes(5).toMillis(),
                     number == 1 ? Verdict.INVALID : Verdict.VALID,
-                    "said so",
+                    "scripted verdict",
                     number == 1 ? "replay: stale-read" : "",
                     "runs/gone",
                     Map.of(),

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(OS.WINDOWS)
 class ShrinkTest {
     private static final String VERDICT = """
-            {"verdict": "%s", "reason": "said so", "checkers": [{"checker": "replay", "verdict": "%1$s", "reason": "said so",
+            {"verdict": "%s", "reason": "scripted verdict", "checkers": [{"checker": "replay", "verdict": "%1$s", "reason": "scripted verdict",
              "details": {}, "evidence": [], "parts": []}]}
             """;
 
@@ -39,7 +39,7 @@ class ShrinkTest {
             verdict=valid
             if [ "$weak" ] && grep -q '"fault":"partition"' "$plan"; then verdict=invalid; fi
             sed "s/%s/$verdict/g" "$0.verdict" > "$run/verdict.json"
-            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"said so\\", \\"directory\\": \\"$run\\"}"
+            echo "{\\"verdict\\": \\"$verdict\\", \\"reason\\": \\"scripted verdict\\", \\"directory\\": \\"$run\\"}"
             """;
 
     @TempDir
@@ -50,7 +50,7 @@ class ShrinkTest {
 
     @BeforeEach
     void aRunWithSixFaults() throws IOException {
-        run = Files.createDirectories(folder.resolve("red"));
+        run = Files.createDirectories(folder.resolve("invalid-run"));
         Files.writeString(run.resolve("run.json"), """
                 {"workload": "store", "system": "ratis", "environment": "local", "nodes": ["n1"], "concurrency": 10, "seed": 7,
                  "started": "2026-12-17T20:00:00Z", "commandLine": [], "versions": {},
@@ -84,16 +84,18 @@ class ShrinkTest {
                 .contains(
                         "1. Start 3 nodes of ratis with read=default.",
                         "3. At 4.0 s, for 1.0 s",
-                        "Without this it failed in 0 of",
+                        "Without this fault, the test failed in 0 of",
                         "--plan")
                 .doesNotContain("4. ");
         assertThat(run.resolve("shrunk/plan.jsonl")).content().hasLineCount(1).contains("partition");
 
         assertThat(shrink.asBug("weak-reads", Map.of()))
                 .contains(
-                        "row(\"weak-reads\", \"ratis\", \"partition@one\")", ".guilty(\"--system ratis", "read=default")
-                .contains(".healthy(\"--system ratis");
-        assertThat(shrink.asBug("weak-reads", Map.of("read", "default"))).startsWith("No row");
+                        "entry(\"weak-reads\", \"ratis\", \"partition@one\")",
+                        ".reproduction(\"--system ratis",
+                        "read=default")
+                .contains(".control(\"--system ratis");
+        assertThat(shrink.asBug("weak-reads", Map.of("read", "default"))).startsWith("No known-bug entry");
     }
 
     @Test
@@ -105,7 +107,7 @@ class ShrinkTest {
         assertThat(lines.get(1))
                 .isEqualTo(
                         "trying only the faults active during the violation: partition@one at 4.0 s, kill@one at 5.0 s");
-        assertThat(lines.get(2)).isEqualTo("enough:     the other 4 faults can be left out");
+        assertThat(lines.get(2)).isEqualTo("accepted: removed the other 4 faults");
     }
 
     @Test
@@ -117,12 +119,13 @@ class ShrinkTest {
                 RunStore.open(run),
                 Duration.ofMinutes(10),
                 line -> {
-                    if (line.startsWith("enough:")) {
+                    if (line.startsWith("accepted:")) {
                         search.get(0).stop();
                     }
                 }));
 
-        assertThat(search.get(0).run().orElseThrow()).contains("This fails in 1 of 1 runs", "did not come to its end");
+        assertThat(search.get(0).run().orElseThrow())
+                .contains("This fails in 1 of 1 run (", "The search did not finish");
         assertThat(run.resolve("shrunk/plan.jsonl")).content().hasLineCount(2);
     }
 
@@ -164,7 +167,7 @@ class ShrinkTest {
                 List.of("sh", folder.resolve("schism").toString()), RunStore.open(run), Duration.ZERO, lines::add);
 
         assertThat(shrink.run()).isEmpty();
-        assertThat(lines).contains("the time is up; run the same command to resume");
-        assertThat(run.resolve("shrunk/steps.md")).content().startsWith("The time ran out");
+        assertThat(lines).contains("time budget exhausted; run the same command to resume");
+        assertThat(run.resolve("shrunk/steps.md")).content().startsWith("The time budget ran out");
     }
 }

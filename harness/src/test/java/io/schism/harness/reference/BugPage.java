@@ -5,7 +5,7 @@ import io.schism.harness.bugs.KnownBug;
 import io.schism.harness.bugs.KnownBug.Expected;
 import java.util.stream.Collectors;
 
-/** {@code bugs.md}, written from the {@link BugLedger}. */
+/** Generates {@code bugs.md} from the {@link BugLedger}. */
 final class BugPage {
     private BugPage() {}
 
@@ -13,12 +13,14 @@ final class BugPage {
         StringBuilder page = new StringBuilder("""
                 # Known bugs
 
-                `./schism bugs NAME` reproduces a known bug in released software. Then it makes the same run without the bug, the healthy twin, which
-                must pass. Without a name it tries all bugs. *Shown in* is how often the bug showed when it was last measured, *probability* the
-                95 % confidence interval for one run. The machine had two busy cores;
-                `./schism bugs NAME --repeat 10` measures again. [Some known bugs of etcd](../how-to/find-bugs-with-store.md) are not here, because no run shows them.
+                `./schism bugs NAME` reproduces a known bug in released software. It then performs a control run, which lacks only the cause of the
+                bug and must pass. Without a name, the command reproduces all bugs.
 
-                | bug | software | shown in | probability |
+                *Reproduced in* is the result of the last measurement, on two busy cores. *Probability* is the 95 % confidence interval for
+                reproducing the bug in one run. `./schism bugs NAME --repeat 10` repeats the measurement on your machine.
+                [Some known etcd bugs](../how-to/find-bugs-with-store.md) are not listed, because no run reproduces them.
+
+                | bug | software | reproduced in | probability |
                 | --- | --- | --- | --- |
                 """);
         for (KnownBug bug : BugLedger.all()) {
@@ -37,7 +39,7 @@ final class BugPage {
                 ## etcd-first-event-lacks-previous-value
 
                 etcd 3.5 to 3.7. The first events of a new watch can lack their `prev_kv`. The race is too rare for `./schism bugs`,
-                but long runs of `store` meet it. [The report](../found/etcd-first-event-lacks-previous-value.md) has a script that reproduces it.
+                but it occurs in long runs of `store`. [The report](../found/etcd-first-event-lacks-previous-value.md) has a script that reproduces it.
                 """);
         return page.toString();
     }
@@ -47,34 +49,34 @@ final class BugPage {
 
                 ## %s
 
-                %s. The promise: **%s**. %s.
+                %s. Guarantee: **%s**. %s.
 
                 - Fault: %s.
                 - Reported: %s.
-                - Needs: %s.%s
+                - Requires: %s.%s
 
                 ```
                 %s
                 ```
 
-                The healthy twin:
+                Control run:
 
                 ```
                 %s
                 ```
                 """.formatted(
-                        bug.name(),
-                        bug.software(),
-                        bug.promise(),
-                        bug.explanation(),
-                        bug.fault(),
-                        bug.upstream().isEmpty()
-                                ? "no"
-                                : bug.upstream().stream().map(BugPage::link).collect(Collectors.joining(", ")),
-                        bug.needs(),
-                        bug.expected() == Expected.HUNTED ? "\n- No run has shown this bug yet." : "",
-                        bug.command(bug.guilty()),
-                        bug.command(bug.healthy()));
+                bug.name(),
+                bug.software(),
+                bug.promise(),
+                bug.explanation(),
+                bug.fault(),
+                bug.upstream().isEmpty()
+                        ? "no"
+                        : bug.upstream().stream().map(BugPage::link).collect(Collectors.joining(", ")),
+                bug.needs(),
+                bug.expected() == Expected.SUSPECTED ? "\n- Suspected only: no run has reproduced this bug." : "",
+                bug.command(bug.reproduction()),
+                bug.command(bug.control()));
     }
 
     /** Links {@code owner/repository#number} to GitHub. */

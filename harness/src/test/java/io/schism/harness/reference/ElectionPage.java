@@ -11,35 +11,35 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
 
-/** How near the simulation of elections comes, and what it says of partitions. */
+/** Generates {@code elections.md}: the accuracy of the election simulator, and its results for partitions. */
 final class ElectionPage {
     private static final String BEGINNING = """
             # Simulated elections
 
-            How near `./schism simulate` comes to elections that were measured, and what it says of partitions. [How to use it](../how-to/simulate-elections.md).
+            This page compares `./schism simulate` with measured elections and lists its results for partitions. See also [how to use it](../how-to/simulate-elections.md).
             Times are in milliseconds.
 
-            ## Against Ongaro's dissertation
+            ## Comparison with Ongaro's dissertation
 
             ![Solid lines are simulated, dashed ones published](elections.svg)
 
-            Time without a leader, simulated / published, at some percentiles. Five servers on a LAN lost their leader a thousand times; two of the four
-            others had a shorter log and could not win. The least and the mean time of a disk write (0.5 ms, 4.5 ms) are fitted to all curves at once.
+            Time without a leader, simulated / published, by percentile. The leader of five servers on a LAN was crashed 1,000 times; two of the four
+            others had a shorter log and could not win. The minimum and mean disk write latency (0.5 ms, 4.5 ms) are fitted to all curves at once.
 
             """;
 
     private static final String WAN = """
 
-            Five servers across the United States, 30 to 40 ms apart, time-outs of 300 to 600 ms. Nothing is fitted; the dissertation simulated them too.
+            Five servers across the United States, 30 to 40 ms apart, timeouts of 300 to 600 ms. No parameter is fitted. The published values also come from a simulation.
 
             """;
 
     private static final String ETCD = """
 
-            ## Against etcd
+            ## Comparison with etcd
 
-            Time without a successful write after the leader of three local members was killed (etcd 3.4.23, no pre-vote, calm machine). Nothing is
-            fitted. The 90th percentile of so few trials is itself uncertain: the last column says where it lies 95 times in 100 if the simulation is right.
+            Time without a successful write after the leader of three local members was killed (etcd 3.4.23, no pre-vote, idle machine). No parameter is
+            fitted. With so few trials the measured p90 is uncertain, so the last column gives its 95 % prediction interval according to the simulation.
 
             """;
 
@@ -47,15 +47,15 @@ final class ElectionPage {
 
             ## Which partitions a cluster survives
 
-            Who completes clients' writes after links were cut, and after how many election time-outs. Each cluster was watched for WATCHED time-outs. *Raft
-            as in its paper* has neither pre-vote nor a check of the quorum.
+            Each cell shows whether the cluster commits writes during the partition. Failover times are in election timeouts, and each cluster was
+            simulated for WATCHED election timeouts. *Basic Raft*, as in the Raft paper, has neither PreVote nor CheckQuorum.
             """;
 
     private ElectionPage() {}
 
     static String text() {
         StringBuilder page = new StringBuilder(BEGINNING);
-        curves(page, "election time-out", PublishedElections.lan());
+        curves(page, "election timeout", PublishedElections.lan());
         page.append(WAN);
         curves(page, "servers", PublishedElections.wan());
         page.append(ETCD);
@@ -69,7 +69,7 @@ final class ElectionPage {
 
     private static void curves(StringBuilder page, String head, List<PublishedElections> curves) {
         List<Integer> shown = List.of(10, 50, 80, 90, 95, 99);
-        row(page, head, shown, percentile -> percentile + " %");
+        row(page, head, shown, percentile -> "p" + percentile);
         row(page, "---", shown, percentile -> "---");
         for (PublishedElections curve : curves) {
             row(
@@ -90,8 +90,8 @@ final class ElectionPage {
 
     private static void etcd(StringBuilder page) {
         page.append(
-                "| round trip | heartbeat / time-out | trials | median, simulated / measured | 90 %, simulated / measured |"
-                        + " 90 % of so few trials |\n| --- | --- | --- | --- | --- | --- |\n");
+                "| round trip | heartbeat / timeout | trials | median, simulated / measured | p90, simulated / measured |"
+                        + " prediction interval of p90 |\n| --- | --- | --- | --- | --- | --- |\n");
         for (MeasuredElections measured : MeasuredElections.all()) {
             Times simulated = measured.simulated();
             List<Duration> scatter = measured.scatter();
@@ -123,7 +123,7 @@ final class ElectionPage {
                 ClusterModel.ratis(nodes, heartbeat, timeout),
                 ClusterModel.paper(nodes, timeout, timeout.multipliedBy(2)));
         page.append("\n### ").append(nodes).append(" nodes\n\n");
-        page.append("| cut | etcd | Apache Ratis | Raft as in its paper |\n| --- | --- | --- | --- |\n");
+        page.append("| partition | etcd | Apache Ratis | Basic Raft |\n| --- | --- | --- | --- |\n");
         for (NetworkSplit partition : NetworkSplit.of(nodes)) {
             page.append("| ").append(partition.name());
             models.forEach(model -> page.append(" | ").append(words(partition.simulate(model, 1))));
@@ -133,15 +133,15 @@ final class ElectionPage {
 
     private static String words(NetworkSplit.Outcome outcome) {
         if (outcome.served() == 0) {
-            return "**nobody**";
+            return "**unavailable**";
         }
         if (outcome.elections() == 0) {
-            return "the leader goes on";
+            return "leader unchanged";
         }
         if (outcome.servedAtEnd()) {
-            return String.format(Locale.ROOT, "a new leader after %.1f", outcome.pause())
+            return String.format(Locale.ROOT, "failover after %.1f timeouts", outcome.pause())
                     + (outcome.elections() > 1 ? ", " + Amounts.count(outcome.elections(), "election") : "");
         }
-        return "**on and off**, " + Amounts.count(outcome.elections(), "election");
+        return "**intermittent**, " + Amounts.count(outcome.elections(), "election");
     }
 }

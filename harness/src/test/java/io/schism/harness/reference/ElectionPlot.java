@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.IntToDoubleFunction;
 
-/** The published curves of elections and the simulated ones, as a drawing. */
+/** Plots the published and simulated distributions of election times. */
 public final class ElectionPlot {
     private static final int WIDTH = 760;
     private static final int HEIGHT = 380;
@@ -15,13 +15,13 @@ public final class ElectionPlot {
     private static final int BOTTOM = 330;
     private static final double LEAST = 15;
     private static final double MOST = 7000;
-    /** Told apart by people who see few colours, on white and on black. */
+    /** A colorblind-safe palette for light and dark backgrounds. */
     private static final List<String> COLOURS =
             List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7", "#b08800", "#56b4e9", "#7f7f7f", "#8c564b", "#9467bd");
 
     private ElectionPlot() {}
 
-    /** As SVG. */
+    /** Returns the plot as SVG. */
     public static String svg() {
         StringBuilder svg = new StringBuilder(String.format(
                 Locale.ROOT,

@@ -15,30 +15,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The page about faults: how they are chosen and planned, then every family from its own description. */
+/** Generates {@code faults.md}: how faults are selected and planned, followed by the description of each family. */
 final class FaultPage {
     private static final String CHOOSING = """
             # Faults
 
-            Each fault must be proved by a measurement. If the proof is missing, the run is *unknown* at best.
+            Schism verifies that each injected fault took effect. If it cannot, the run is *unknown* at best.
             `./schism doctor --all` shows which faults work on this machine, and why the others do not.
 
             ## Choosing faults
 
             `--faults` takes `none`, `all`, or a list such as `partition,kill@leader,disk:full@follower`. Each item is `fault:variant@target`, with an optional
-            variant and target. Without a variant, Schism chooses among those of the intensity. `all,-corrupt-file` means all without `corrupt-file`.
-            If you name a variant that does not work here, you get an error with the reason. `all` leaves out what does not work, and says so.
+            variant and target. Without a variant, Schism chooses among the variants that the intensity allows. `all,-corrupt-file` selects all faults except `corrupt-file`.
+            Naming a variant that is unavailable on this machine is an error. `all` skips unavailable variants and reports them.
 
-            `--faults targeted` chooses each fault while the run goes on, to bring about [the situations in which systems fail](../how-to/find-bugs-with-store.md#aimed-faults).
-            It is the default of the workload `store`, unless one of the options below is given.
+            `--faults targeted` chooses each fault during the run, to create [the conditions under which systems tend to fail](../how-to/find-bugs-with-store.md#aimed-faults).
+            It is the default for the workload `store`, unless one of the options below is given.
 
-            | option | |
+            | option | description |
             | --- | --- |
-            | `--intensity NAME` | how many and how severe faults, see below |
+            | `--intensity NAME` | frequency and severity of faults; see [Intensities](#intensities) |
             | `--fault-interval TIME` | mean time between two faults |
-            | `--targets LIST` | hit only these targets |
-            | `--keep-quorum` | never hit a majority of the nodes at the same time |
-            | `--plan FILE` | inject exactly the faults of a plan; not together with the options above |
+            | `--targets LIST` | inject faults only into these targets |
+            | `--keep-quorum` | never affect a majority of the nodes at the same time |
+            | `--plan FILE` | inject exactly the faults of a plan; cannot be combined with the options above |
             """;
 
     private static final String PLANS = """
@@ -46,7 +46,7 @@ final class FaultPage {
             ## Plans
 
             `--plan` injects exactly the faults of a plan: the `faults.jsonl` of an earlier run, `builtin:NAME` for the plan of a [known bug](bugs.md),
-            or a file that you write. Each line is a fault; only `planned` lines count:
+            or a file that you write. Each `planned` line describes one fault, and other lines are ignored:
 
             ```
             {"event":"planned","id":1,"at":"4s","hold":"6s","fault":"packet","variant":"delay","seed":1,"parameters":{"target":"leader","delay":"800ms","links":"peers-in"}}
@@ -55,26 +55,26 @@ final class FaultPage {
             - `id` is unique.
             - `at` is the time since the start of the run, `hold` is how long the fault lasts. Write `500ms`, `4s` or
               `5m`; numbers without a unit are nanoseconds.
-            - `seed` decides random choices, such as which node is hit.
+            - `seed` determines random choices, such as the affected node.
             - `parameters` are optional. Each family below lists its own. Every fault also takes KEEP_QUORUM.
 
             `./schism test --plan runs/register/latest/faults.jsonl` repeats the faults of the last run. Use the same `--nodes`, `--time-limit` and `--seed`.
 
-            ## What faults need
+            ## Requirements
 
             - `packet:loss`, `duplicate`, `reorder` and `corrupt` need `--env docker`, and a kernel with netem or a packet queue. `--env local` can only
-              cut, delay and slow down links.
+              partition, delay and throttle links.
             - `freeze` and `memory` need control groups (cgroups). With `--env local` this means Linux and root, or cgroup v2 and
-              `systemd-run --user --scope -p Delegate=yes ./schism test …`. `cpu-throttle` also works without them, less exactly.
+              `systemd-run --user --scope -p Delegate=yes ./schism test …`. `cpu-throttle` also works without them, but less precisely.
             - `disk`, `corrupt-file` and `power` need FUSE: `apt-get install libfuse2`, and root or `fusermount`. Each node then gets its own file system.
-              `power` loses what was written in the last five seconds and not synced. It never loses directory entries or parts of a page.
-              With `disk:full`, every write fails, even to space that was reserved before.
+              `power` discards writes from the last five seconds that were not fsynced. It never loses directory entries or tears a page.
+              With `disk:full`, every write fails, even to preallocated space.
             - `clock` needs Linux.
             - `maintenance:compact`, `maintenance:defragment` and `upgrade` exist for etcd only. `upgrade` uses the newest installed release of the next
               minor version, or `--set upgrade-to=VERSION|PATH`.
 
-            Operations of an operator (`membership`, `wipe`, `leadership`, `maintenance`, `restart:rolling`, `upgrade`, `restore`) happen while clients work and
-            other faults are active. If the cluster refuses a change because too few members can be reached, the change is skipped, and the
+            Administrative operations (`membership`, `wipe`, `leadership`, `maintenance`, `restart:rolling`, `upgrade`, `restore`) run while clients and
+            other faults are active. If the cluster rejects a change because too few members are reachable, the change is skipped, and the
             report says so. At the end of the run the cluster has the same members as at the start.
 
             ## Families
@@ -94,7 +94,7 @@ final class FaultPage {
 
     private static void profiles(StringBuilder page) {
         page.append("\n## Intensities\n\n");
-        row(page, "`--intensity`", "a fault every", "held for", "overlaps", "always leaves a majority");
+        row(page, "`--intensity`", "mean interval", "fault duration", "faults overlap", "keeps a quorum");
         row(page, "---", "---", "---", "---", "---");
         for (Profile profile : Profile.values()) {
             row(
@@ -107,13 +107,13 @@ final class FaultPage {
                     profile.keepsQuorum() ? "yes" : "no");
         }
         page.append(
-                        "\nEach intensity includes the faults of the lower ones. In a short run the faults that you name follow")
-                .append(" each other more closely, so that all of them happen.\n");
+                        "\nEach intensity includes the faults of the lower ones. In a short run, the interval is reduced so that")
+                .append(" every fault that you name is injected.\n");
     }
 
     private static void targets(StringBuilder page) {
         page.append("\n## Targets\n\n");
-        row(page, "target", "which nodes are hit", "minimum intensity");
+        row(page, "target", "affected nodes", "minimum intensity");
         row(page, "---", "---", "---");
         for (Target target : Target.values()) {
             row(
@@ -130,7 +130,7 @@ final class FaultPage {
                 .append("\n\n")
                 .append(family.summary())
                 .append("\n\n");
-        row(page, "variant", "what happens", "minimum intensity");
+        row(page, "variant", "effect", "minimum intensity");
         row(page, "---", "---", "---");
         List<FaultVariant> byTarget = family.variants().stream()
                 .filter(variant -> variant.target().isPresent())
@@ -143,7 +143,7 @@ final class FaultPage {
                     page,
                     byTarget.stream().map(variant -> code(suffix(variant))).collect(Collectors.joining(" ")),
                     any.summary().replace(any.target().orElseThrow().meaning(), "the target"),
-                    alike ? code(any.profile().word()) : "that of the target");
+                    alike ? code(any.profile().word()) : "depends on the target");
         }
         for (FaultVariant variant : family.variants()) {
             if (variant.target().isEmpty()) {
@@ -158,13 +158,13 @@ final class FaultPage {
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (!needs.isEmpty()) {
-            page.append("\nNeeds ").append(needs).append(".\n");
+            page.append("\nRequires ").append(needs).append(".\n");
         }
         family.variants().stream()
                 .flatMap(variant -> variant.onlyOnDemand().stream())
                 .distinct()
                 .forEach(why ->
-                        page.append("\nNever part of `all`: ").append(why).append(".\n"));
+                        page.append("\nExcluded from `all`: ").append(why).append(".\n"));
     }
 
     private static void evidence(StringBuilder page, FaultFamily family) {
@@ -178,7 +178,7 @@ final class FaultPage {
                         ? entry.getKey()
                         : entry.getKey() + " (" + String.join(" ", entry.getValue()) + ")")
                 .collect(Collectors.joining("; "));
-        page.append("\nProof: ").append(each).append(".\n");
+        page.append("\nVerification: ").append(each).append(".\n");
     }
 
     /** Returns what follows the name of the family in {@code --faults}: {@code @leader} or {@code :bump}. */
@@ -188,11 +188,11 @@ final class FaultPage {
 
     private static String drawn(FaultVariant variant) {
         return variant.onlyOnDemand().isPresent()
-                ? "only when asked for"
+                ? "only if named"
                 : code(variant.profile().word());
     }
 
-    /** Parameters that several variants describe alike share a row. */
+    /** Appends the parameter table. Variants with an identical parameter share a row. */
     private static void parameters(StringBuilder page, FaultFamily family) {
         Map<List<String>, List<String>> variantsOf = new LinkedHashMap<>();
         for (FaultVariant variant : family.variants()) {
@@ -208,7 +208,7 @@ final class FaultPage {
             return;
         }
         page.append('\n');
-        row(page, "parameter", "of", "default", "values", "meaning");
+        row(page, "parameter", "variants", "default", "values", "meaning");
         row(page, "---", "---", "---", "---", "---");
         variantsOf.forEach((cells, variants) -> row(
                 page,

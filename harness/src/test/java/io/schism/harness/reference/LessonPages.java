@@ -17,14 +17,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 
-/** {@code docs/learn}: one page a lesson, and a list of them, written from the texts of the lessons. */
+/** Generates {@code docs/learn} from the lesson texts: one page per lesson, and an index. */
 public final class LessonPages {
     private LessonPages() {}
 
     /**
-     * The pages by name of their file in {@code docs/learn}.
+     * Returns the pages by file name.
      *
-     * @param folder where they are; a page shows the picture {@code NUMBER.svg} that is there
+     * @param folder the output directory; a page embeds {@code NUMBER.svg} if that file exists there
      */
     public static Map<String, String> all(Path folder) {
         Map<String, String> pages = new LinkedHashMap<>();
@@ -34,7 +34,7 @@ public final class LessonPages {
                 `./schism learn NUMBER` starts a lesson: you predict what will happen, see it on real servers on this machine, and choose the fix.
                 `--lang zh` switches to Chinese. These pages contain the answers, so play first.
 
-                | | lesson | takes about |
+                | | lesson | approximate duration |
                 | --- | --- | --- |
                 """);
         for (Lesson lesson : LessonBook.all()) {
@@ -46,7 +46,7 @@ public final class LessonPages {
                             lesson.number(),
                             phrases.say("title"),
                             file,
-                            lesson.seconds() == 0 ? "no time" : lesson.seconds() + " s"));
+                            lesson.seconds() == 0 ? "instant" : lesson.seconds() + " s"));
         }
         pages.put("README.md", list.toString());
         return pages;
@@ -73,8 +73,7 @@ public final class LessonPages {
                         .append('\n')
                         .append(command(prediction.experiment()));
                 if (picture && invalidRun(prediction.experiment())) {
-                    page.append(
-                            "\n![What one run showed: ✗ marks the wrong answer](%d.svg)\n".formatted(lesson.number()));
+                    page.append("\n![Timeline of one run: ✗ marks the violation](%d.svg)\n".formatted(lesson.number()));
                 }
             } else {
                 Remedy remedy = (Remedy) scene;

@@ -2,25 +2,25 @@ package io.schism.harness.reference;
 
 import java.util.function.Supplier;
 
-/** A page of {@code docs/reference}. {@code .ci/docs} writes them from the code. */
+/** A page of {@code docs/reference}, which {@code .ci/docs} generates from the code. */
 public enum ReferencePage {
-    /** What clients do and what they are judged by. */
+    /** The workloads and the guarantees that they check. */
     WORKLOADS("workloads.md", WorkloadPage::text),
-    /** The known bugs that {@code ./schism bugs} convicts. */
+    /** The known bugs that {@code ./schism bugs} reproduces. */
     BUGS("bugs.md", BugPage::text),
-    /** What can be tested, and what can be set about it. */
+    /** The built-in systems and their settings. */
     SYSTEMS("systems.md", SystemPage::text),
-    /** What the nemesis does to a cluster, and how that is chosen and planned. */
+    /** The faults, and how they are selected and planned. */
     FAULTS("faults.md", FaultPage::text),
-    /** How near simulated elections come to measured ones, and which partitions a cluster survives. */
+    /** The accuracy of simulated elections, and the partitions that a cluster survives. */
     ELECTIONS("elections.md", ElectionPage::text);
 
-    /** The first lines of every page. */
+    /** The header of every generated page. */
     public static final String WRITTEN = "<!-- Written by .ci/docs; do not edit. -->\n\n";
 
     private final String file;
 
-    @SuppressWarnings("ImmutableEnumChecker") // methods without a state
+    @SuppressWarnings("ImmutableEnumChecker") // the suppliers are stateless
     private final Supplier<String> text;
 
     ReferencePage(String file, Supplier<String> text) {
@@ -28,12 +28,12 @@ public enum ReferencePage {
         this.text = text;
     }
 
-    /** Name of the file in {@code docs/reference}. */
+    /** Returns the file name in {@code docs/reference}. */
     public String file() {
         return file;
     }
 
-    /** The whole page, as Markdown. */
+    /** Returns the page as Markdown. */
     public String text() {
         return WRITTEN + text.get();
     }

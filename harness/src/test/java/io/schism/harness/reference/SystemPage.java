@@ -4,7 +4,7 @@ import io.schism.harness.system.SystemType;
 import io.schism.harness.system.catalog.Systems;
 import io.schism.nemesis.schedule.Parameter;
 
-/** The reference page of the systems that ship with Schism. */
+/** Generates {@code systems.md}, which describes the built-in systems. */
 final class SystemPage {
     private SystemPage() {}
 
@@ -13,8 +13,8 @@ final class SystemPage {
                 new StringBuilder("""
                 # Systems
 
-                `--system NAME` chooses what is tested; %s is the default. `--set KEY=VALUE` changes a setting, and may be repeated.
-                Unsafe settings are real settings of the software, not bugs that we added.
+                `--system NAME` selects the system under test; %s is the default. `--set KEY=VALUE` changes a setting, and may be repeated.
+                Unsafe settings are real options of the software, not seeded bugs.
                 """.formatted(Systems.shipped().get(0).name()));
         for (SystemType system : Systems.shipped()) {
             page.append("\n## ").append(system.name()).append("\n\n");

@@ -9,7 +9,7 @@ import io.schism.workloads.catalog.Workloads;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** {@code workloads.md}, written from the {@link Workloads}. */
+/** Generates {@code workloads.md} from the {@link Workloads}. */
 final class WorkloadPage {
     private WorkloadPage() {}
 
@@ -20,7 +20,7 @@ final class WorkloadPage {
             `./schism test --workload NAME` chooses what clients do and which checkers are used. `./schism check FILE --workload NAME`
             checks a recorded history in the same way.
 
-            | workload | clients | the promise | systems |
+            | workload | clients | guarantee | systems |
             | --- | --- | --- | --- |
             """);
         for (SessionWorkload workload : Workloads.all()) {
@@ -35,10 +35,10 @@ final class WorkloadPage {
         }
         page.append("""
 
-            At the end all faults are healed, and every workload reads its data once more, for at most thirty seconds.
+            At the end of a run, all faults are healed and every workload performs final reads, for at most 30 seconds.
             `register`, `versioned-register`, `append` and `wr` read every key from every node that has clients; a
-            failed read is tried five times. If this needs more than %s operations, each key is read from fewer nodes. This finds
-            writes that were lost late, or on keys that are no longer used. `final-reads` in the verdict counts the reads
+            failed read is attempted up to five times. If that would take more than %s operations, each key is read from fewer nodes. Final reads detect
+            writes that were lost late in the run, or on keys that are no longer used. `final-reads` in the verdict counts the reads
             and names the keys that were not read.
             """.formatted(String.format(Locale.ROOT, "%,d", FinalReads.MOST)));
         Workloads.all().forEach(workload -> page.append(section(workload.name(), workload)));
@@ -48,13 +48,13 @@ final class WorkloadPage {
         return page.toString();
     }
 
-    /** Those that only one system has. Their names may be taken by others, so the headings have the name of the system. */
+    /** Describes the workloads specific to one system. Headings include the system, because names may collide. */
     private static String ownWorkloads(SystemType system) {
         StringBuilder text = new StringBuilder("""
 
             # Workloads of %s
 
-            | workload | clients | the promise |
+            | workload | clients | guarantee |
             | --- | --- | --- |
             """.formatted(system.name()));
         for (SessionWorkload workload : system.workloads()) {
@@ -83,16 +83,16 @@ final class WorkloadPage {
 
             ## %s
 
-            Clients %s. The promise: **%s**. %s.
+            Clients %s. Guarantee: **%s**. %s.
 
-            - Finds: %s.%s%s
+            - Detects: %s.%s%s
             """.formatted(
                         heading,
                         description.clients(),
                         description.promise(),
                         description.details(),
                         description.finds(),
-                        line("Cannot find", description.misses()),
+                        line("Cannot detect", description.misses()),
                         line("Never sends", description.unsent()));
     }
 
