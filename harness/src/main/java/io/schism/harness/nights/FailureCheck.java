@@ -1,5 +1,6 @@
 package io.schism.harness.nights;
 
+import io.schism.checkers.Amounts;
 import io.schism.results.figures.Proportion;
 import io.schism.results.store.JsonLines;
 import java.nio.file.Path;

@@ -50,7 +50,7 @@ public final class Shrink {
     private static final int FIRST = 6;
     /** The maximum number of trials with only the faults that were active during the violation. */
     private static final int AT_ONCE = 3;
-    /** How long after healing a fault still counts as active, because its effect may show late. */
+    /** The period after healing in which a fault still counts as active, because its effect may be delayed. */
     private static final Duration AFTERMATH = Duration.ofSeconds(1);
 
     private static final int FEW_NODES = 3;
