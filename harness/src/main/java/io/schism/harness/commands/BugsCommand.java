@@ -144,7 +144,7 @@ final class BugsCommand extends Subcommand {
         return bug.etcd().contains(found)
                 ? Optional.empty()
                 : Optional.of(bug.name() + " needs etcd " + String.join(" or ", bug.etcd())
-                        + " on the PATH, but it is " + found + "; put the directory of "
+                        + " on the PATH, but found " + found + "; put the directory of "
                         + bug.etcd().get(0) + " first on the PATH (Debian: .ci/fetch-etcd bookworm unpacks 3.4.23)");
     }
 

@@ -139,7 +139,7 @@ final class CleanCommand extends Subcommand {
                 DirectoryTree.remove(folder);
                 lines.add("removed " + folder);
             } catch (IOException e) {
-                lines.add("cannot remove " + folder + " (" + e + "); remove it by hand");
+                lines.add("cannot remove " + folder + " (" + e + "); remove it manually");
             }
         }
         return lines;

@@ -32,11 +32,11 @@ import picocli.CommandLine.Parameters;
         name = "learn",
         description = {
             "Learn how replicated systems fail: predict what will happen, see it, and fix it.",
-            "Without a number it lists the lessons."
+            "Without LESSON, lists the lessons."
         },
         footer = {
             "",
-            "Exit codes: 0 the lesson worked, 2 the problem did not show, 64 usage error, 70 stopped or could not run."
+            "Exit codes: 0 lesson completed, 2 anomaly not reproduced, 64 usage error, 70 stopped or could not run."
         })
 final class LearnCommand extends Subcommand {
     static final int WIDTH = 96;

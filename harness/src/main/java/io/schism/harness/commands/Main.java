@@ -162,7 +162,7 @@ public final class Main implements Runnable {
 
     /** Prints one line when a library thread dies, for example during cleanup after Docker has stopped. */
     private static void unhandled(Thread thread, Throwable e) {
-        System.err.println(SafeWriter.escape("schism: " + thread.getName() + " ended with " + e));
+        System.err.println(SafeWriter.escape("schism: " + thread.getName() + " failed with " + e));
         if (System.getenv(TRACE) != null) {
             e.printStackTrace();
         }
@@ -233,7 +233,7 @@ public final class Main implements Runnable {
                     .orElseThrow(() -> new TypeConversionException(
                             "'" + text + "' is not a duration; write it as " + Durations.EXAMPLES));
             if (duration.isNegative()) {
-                throw new TypeConversionException("'" + text + "' must not be negative; write one such as 30s");
+                throw new TypeConversionException("'" + text + "' must not be negative; use a duration such as 30s");
             }
             return duration;
         }

@@ -44,16 +44,17 @@ final class ServeCommand extends Subcommand {
             throw new UsageException("--port (" + port + ") must be between 0 and " + HIGHEST_PORT);
         }
         if (Files.exists(runs) && !Files.isDirectory(runs)) {
-            throw new UsageException("--runs (" + runs + ") is a file; give the directory that holds the runs");
+            throw new UsageException("--runs (" + runs + ") is a file; specify the directory that contains the runs");
         }
         if (spec.commandLine().getParseResult().hasMatchedOption("--runs") && !Files.exists(runs)) {
-            throw new UsageException("--runs (" + runs + ") does not exist; give the directory that holds the runs");
+            throw new UsageException(
+                    "--runs (" + runs + ") does not exist; specify the directory that contains the runs");
         }
         CountDownLatch asked = new CountDownLatch(1);
         try (Interrupts interrupts = Interrupts.handledBy(asked::countDown);
                 RunServer server = RunServer.start(RunStore.at(runs), port)) {
             PrintWriter out = out();
-            out.println("serving " + runs + " at " + server.address() + " (Ctrl-C ends it)");
+            out.println("serving " + runs + " at " + server.address() + " (press Ctrl-C to stop)");
             out.flush();
             asked.await();
         } catch (IOException e) {

@@ -64,7 +64,7 @@ final class ShrinkCommand extends Subcommand {
                     steps.map(text -> "\n" + text)
                             .orElse(
                                     shrink.interrupted()
-                                            ? "the search ended before the run failed again; run the same command to continue it"
+                                            ? "the search ended before the run failed again; run the same command to resume it"
                                             : "the run did not fail again, so it cannot be shrunk; try a longer run, or another run with the same failure"));
             String name = bug;
             if (steps.isPresent() && name != null) {
@@ -79,7 +79,7 @@ final class ShrinkCommand extends Subcommand {
         try {
             return new Shrink(main.again(), RunStore.open(run), budget, out::println);
         } catch (RunStoreException e) {
-            throw new UsageException(e.getMessage() + "; give the directory of an invalid run");
+            throw new UsageException(e.getMessage() + "; specify the directory of an invalid run");
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }

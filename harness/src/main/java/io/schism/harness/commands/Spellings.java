@@ -8,7 +8,7 @@ import java.util.List;
 import picocli.CommandLine;
 
 /**
- * A command-line parser that also accepts {@linkplain Aliases aliases} and common habits from other tools. Arguments are
+ * A command-line parser that also accepts {@linkplain Aliases aliases} and conventions of other tools. Arguments are
  * translated before they are parsed, so commands and the repeat command of a run see only the current spellings.
  */
 final class Spellings extends CommandLine {

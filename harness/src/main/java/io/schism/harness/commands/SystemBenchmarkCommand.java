@@ -1,5 +1,6 @@
 package io.schism.harness.commands;
 
+import io.schism.checkers.Amounts;
 import io.schism.harness.bench.Etcdctl;
 import io.schism.harness.bench.RelativeSpeed;
 import io.schism.harness.bench.SystemBenchmark;
@@ -88,8 +89,7 @@ final class SystemBenchmarkCommand extends Subcommand {
     @Option(
             names = "--etcdctl-load",
             paramLabel = "s|m|l|xl|none",
-            description =
-                    "Load of etcdctl check perf: 50, 200, 500 or 1,000 clients, or none to skip it; l by default.")
+            description = "Load of etcdctl check perf: 50, 200, 500 or 1,000 clients, or none to skip it (default: l).")
     private String load = "l";
 
     @Override
@@ -101,8 +101,9 @@ final class SystemBenchmarkCommand extends Subcommand {
             String name = system.name();
             Path directory = ScratchFiles.folder("bench");
             try (SystemBenchmark benchmark = SystemBenchmark.start(system, nodes, directory)) {
-                out.println(nodes + " nodes of " + name + " "
-                        + system.description().getOrDefault("version", "") + ", " + slices + " slices of "
+                out.println(Amounts.count(nodes, "node") + " of " + name + " "
+                        + system.description().getOrDefault("version", "") + ", " + Amounts.count(slices, "slice")
+                        + " of "
                         + slice.toMillis() + " ms each");
                 table(out, benchmark);
                 if (name.equals("etcd") && !load.equals("none")) {
@@ -147,7 +148,7 @@ final class SystemBenchmarkCommand extends Subcommand {
                 sample.p50Micros() / 1e3,
                 sample.p99Micros() / 1e3,
                 sample.processorMicros(),
-                sample.errors() == 0 ? "" : " (" + sample.errors() + " errors)");
+                sample.errors() == 0 ? "" : " (" + Amounts.count(sample.errors(), "error") + ")");
     }
 
     private static String share(RelativeSpeed share) {

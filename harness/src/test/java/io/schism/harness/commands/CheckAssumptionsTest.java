@@ -120,7 +120,7 @@ class CheckAssumptionsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             publish 1 -> 1; publish 2 -> 2; fetch nil -> [1]; fetch nil -> [] | | 2 | --rename fetch=NAME
-            publish 1 -> 1; publish 2 -> 2; fetch nil -> [1]; fetch nil -> [] | --model total-queue | 2 | fetch, publish are not operations of total-queue, which has enqueue, dequeue, drain
+            publish 1 -> 1; publish 2 -> 2; fetch nil -> [1]; fetch nil -> [] | --model total-queue | 2 | fetch, publish are not operations of total-queue, which supports enqueue, dequeue, drain
             publish 1 -> 1; publish 2 -> 2; fetch nil -> [1]; fetch nil -> [] | --rename publish=enqueue,fetch=dequeue | 1 | lost
             publish 1 -> 1; publish 2 -> 2; fetch nil -> [1 2]; fetch nil -> [] | --rename publish=enqueue,fetch=dequeue | 0 | total-queue
             txn [[:push 1 1]] -> [[:push 1 1]]; txn [[:r 1 nil]] -> [[:r 1 [1]]] | --rename push=append | 0 | list-append
@@ -131,7 +131,7 @@ class CheckAssumptionsTest {
             write 1 -> 1; read nil -> "1" | | 2 | reads return strings
             write 1 -> 1; read nil -> "1" | --model register | 1 | invalid
             read nil -> 0; write 1 -> 1; read nil -> 1 | | 2 | valid with --initial '0'
-            read nil -> {0 53, 1 40} | --model bank | 0 | give the expected total with --initial
+            read nil -> {0 53, 1 40} | --model bank | 0 | specify the expected total with --initial
             read nil -> {0 53, 1 40} | --model bank --initial 100 | 1 | a total of 93, expected 100
             read nil -> {0 53, 1 47} | --model bank --initial 100 | 0 | valid
             read nil -> {0 103, 1 -3} | --model bank --initial 100 | 1 | negative-balance
@@ -159,7 +159,7 @@ class CheckAssumptionsTest {
     @CsvSource(delimiter = '|', textBlock = """
             0 1 "a" 100 900 {}; 1 0 "" 200 300 {"Value":""}; 1 0 "" 950 990 {"Value":"a"} | | 0 | Op 0 is get
             1 0 "" 950 990 {"Value":""}; 0 1 "a" 100 900 {} | | 1 | Porcupine
-            0 1 "a" 100 900 {}; 0 0 "" 900 990 {"Value":""} | --model kv | 0 | took --initial
+            0 1 "a" 100 900 {}; 0 0 "" 900 990 {"Value":""} | --model kv | 0 | Assumed --initial
             0 1 "a" 100 -1 {}; 0 0 "" 200 300 {"Value":""}; 0 0 "" 400 500 {"Value":"a"} | | 0 | valid
             0 1 "a" 100 150 {"Err":"timeout"}; 1 0 "" 200 300 {"Value":""}; 1 0 "" 400 500 {"Value":"a"} | | 0 | valid
             0 "Put" "a" 1 2 {}; 0 "Delete" "" 3 4 {}; 0 "Get" "" 5 6 {"Value":""} | | 0 | valid
@@ -188,7 +188,7 @@ class CheckAssumptionsTest {
             w(1,5,0,0) w(2,6,0,0) r(1,5,1,1) r(2,6,1,1) | | 0 | PolySI
             w(1,5,0,-1) w(2,6,0,0) r(1,5,1,1) r(2,6,1,1) | --consistency read-committed | 1 | G1a
             w(1,5,0,0) r(2,0,1,1) r(1,0,1,2) | | 0 | valid
-            w(1,5,0,0) r(2,0,1,1) r(1,0,1,2) | --consistency strict-serializable | 2 | no real-time order
+            w(1,5,0,0) r(2,0,1,1) r(1,0,1,2) | --consistency strict-serializable | 2 | require a real-time order, which this format lacks
             w(1,5,0,0) r(1,5) | | 64 | history:2:1
             """)
     void readsPolySiText(String steps, String options, int exit, String text) throws IOException {

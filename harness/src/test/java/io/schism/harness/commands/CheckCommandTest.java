@@ -33,14 +33,14 @@ class CheckCommandTest {
     private String good = "";
     private String bad = "";
     private String empty = "";
-    private String broken = "";
+    private String malformedFile = "";
 
     @BeforeEach
     void writeHistories() throws IOException {
         good = file("good.jsonl", GOOD);
         bad = file("bad.jsonl", BAD);
         empty = file("empty.jsonl", "");
-        broken = file("broken.jsonl", GOOD + "{\"process\":}\n");
+        malformedFile = file("broken.jsonl", GOOD + "{\"process\":}\n");
     }
 
     private String file(String name, String text) throws IOException {
@@ -82,21 +82,21 @@ class CheckCommandTest {
 
     @Test
     void namesTheMalformedLineInOneLineAndStillJudgesTheOtherFiles() {
-        CommandRun alone = CommandRun.of("check", broken, "--workload", "unique-ids");
-        CommandRun beside = CommandRun.of("check", broken, bad, "--workload", "unique-ids");
+        CommandRun alone = CommandRun.of("check", malformedFile, "--workload", "unique-ids");
+        CommandRun beside = CommandRun.of("check", malformedFile, bad, "--workload", "unique-ids");
 
         assertThat(alone.exit()).isEqualTo(64);
         assertThat(alone.out()).isEmpty();
         assertThat(alone.err().lines())
                 .singleElement()
                 .asString()
-                .startsWith("schism: " + broken + ":3:12: invalid JSON");
+                .startsWith("schism: " + malformedFile + ":3:12: invalid JSON");
         assertThat(beside.exit()).isEqualTo(1);
         assertThat(beside.out()).startsWith("invalid ");
-        assertThat(CommandRun.of("check", broken, good, "--workload", "unique-ids")
+        assertThat(CommandRun.of("check", malformedFile, good, "--workload", "unique-ids")
                         .exit())
                 .isEqualTo(64);
-        assertThat(CommandRun.of("check", broken, "--json", "--workload", "unique-ids")
+        assertThat(CommandRun.of("check", malformedFile, "--json", "--workload", "unique-ids")
                         .out())
                 .contains("\"verdict\":\"unknown\"", "broken.jsonl:3:12");
     }
@@ -129,7 +129,7 @@ class CheckCommandTest {
 
         assertThat(check.exit()).isEqualTo(1);
         assertThat(check.out())
-                .contains("left out: 16 bytes of a partially written operation", "at line 5", "duplicate-id");
+                .contains("Ignored 16 bytes of a partially written operation", "at line 5", "duplicate-id");
     }
 
     @Test
@@ -141,15 +141,15 @@ class CheckCommandTest {
                 {"time":4,"process":0,"type":"ok","f":"read","key":0,"value":1}
                 """);
 
-        CheckResult old = CheckResult.unknown("linearizable", "an old judgement");
+        CheckResult old = CheckResult.unknown("linearizable", "an earlier result");
         write(run, old, CheckResult.valid("nemesis", "no faults"));
         CommandRun sound = CommandRun.of("check", run.toString());
-        write(run, old, CheckResult.unknown("nemesis", "a fault has no proof"));
+        write(run, old, CheckResult.unknown("nemesis", "a fault was not verified"));
         CommandRun doubtful = CommandRun.of("check", run.toString());
 
         assertThat(sound.exit()).as(sound.out()).isZero();
         assertThat(doubtful.exit()).isEqualTo(2);
-        assertThat(doubtful.out()).contains("a fault has no proof").doesNotContain("an old judgement");
+        assertThat(doubtful.out()).contains("a fault was not verified").doesNotContain("an earlier result");
     }
 
     private static void write(Path run, CheckResult... parts) {
@@ -171,15 +171,15 @@ class CheckCommandTest {
                 """;
 
         Files.writeString(faults, inForce);
-        CommandRun broken = CommandRun.of("check", run.toString());
+        CommandRun unhealed = CommandRun.of("check", run.toString());
         Files.writeString(
                 faults,
                 inForce
                         + "{\"id\":1,\"event\":\"healed\",\"time\":4,\"fault\":\"kill\",\"variant\":\"one\",\"name\":\"kill n1\",\"targets\":[\"n1\"]}\n");
         CommandRun healed = CommandRun.of("check", run.toString());
 
-        assertThat(broken.exit()).as(broken.out()).isEqualTo(2);
-        assertThat(broken.out()).contains("whether kill n1 was injected and healed is unknown");
+        assertThat(unhealed.exit()).as(unhealed.out()).isEqualTo(2);
+        assertThat(unhealed.out()).contains("whether kill n1 was injected and healed is unknown");
         assertThat(healed.exit()).as(healed.out()).isEqualTo(2);
         assertThat(healed.out()).contains("the run did not finish; the recorded history has no violations");
     }
@@ -189,7 +189,7 @@ class CheckCommandTest {
         Path run = run("unique-ids", BAD);
         write(
                 run,
-                CheckResult.invalid("unique-ids", "identifier 1 was handed out twice", Map.of(), List.of()),
+                CheckResult.invalid("unique-ids", "ID 1 was generated twice", Map.of(), List.of()),
                 CheckResult.valid("nemesis", "no faults"));
         CommandRun whole = CommandRun.of("check", run.toString());
         Files.writeString(run.resolve("history.jsonl"), GOOD);
@@ -197,7 +197,7 @@ class CheckCommandTest {
 
         assertThat(whole.exit()).isEqualTo(1);
         assertThat(cut.exit()).as(cut.out()).isEqualTo(2);
-        assertThat(cut.out()).contains("the run was invalid", "identifier 1 was handed out twice");
+        assertThat(cut.out()).contains("the run was invalid", "ID 1 was generated twice");
     }
 
     @Test

@@ -19,7 +19,10 @@ class CheckVerdictsTest {
     @TempDir
     Path directory;
 
-    /** {@code 0 read nil -> 5} is a call of process 0 in EDN; {@code -> ?} for an unknown outcome, {@code -> !} for a failure. */
+    /**
+     * Converts calls such as {@code 0 read nil -> 5} (process, function, argument, result) to EDN. The result {@code ?}
+     * is indeterminate, and {@code !} is a failure.
+     */
     private static String edn(String calls) {
         StringBuilder history = new StringBuilder();
         for (String call : calls.split("; ")) {
@@ -94,8 +97,8 @@ class CheckVerdictsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --model register          | 0 write [0 4] -> [0 4]; 0 write [1 2] -> [1 2]; 0 read [0 nil] -> [0 4]        | operation 4, so the values hold keys; add --independent
-            --model list-append       | 0 txn [0 [[:r 1 nil]]] -> [0 [[:r 1 nil]]]                                     | operation 0, so the values hold keys; add --independent
+            --model register          | 0 write [0 4] -> [0 4]; 0 write [1 2] -> [1 2]; 0 read [0 nil] -> [0 4]        | operation 4, so the values include keys; add --independent
+            --model list-append       | 0 txn [0 [[:r 1 nil]]] -> [0 [[:r 1 nil]]]                                     | operation 0, so the values include keys; add --independent
             --budget 60s              | 0 add 10 -> 10; 0 add 11 -> 11; 1 read nil -> !                                | no read of the set succeeded
             --model set               | 0 add 10 -> 10; 1 read nil -> !                                                | no read succeeded
             --model set               | 0 add 10 -> 10                                                                 | the history has no read
@@ -123,11 +126,11 @@ class CheckVerdictsTest {
     /** The output must name an option that would make the history valid. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            --model register   | 0 read nil -> 7; 0 write 1 -> 1; 0 read nil -> 1         | valid with --initial '7', if that was there before the run
-            --workload counter | 0 read nil -> 7; 0 add 1 -> 1; 0 read nil -> 8           | valid with --initial '7', if that was there before the run
-            --model set-full   | 0 read nil -> [7]; 0 add 1 -> 1; 0 read nil -> [1 7]     | valid with --initial '[7]', if that was there before the run
-            --model kv         | 0 get nil -> "a"; 0 append "b" -> nil; 0 get nil -> "ab" | valid with --initial '"a"', if that was there before the run
-            --model bank       | 0 read nil -> {0 5, 1 5}; 0 read nil -> {0 -2, 1 12}     | valid with --negative-balances, if accounts may be overdrawn
+            --model register   | 0 read nil -> 7; 0 write 1 -> 1; 0 read nil -> 1         | valid with --initial '7', if that was the value before the test
+            --workload counter | 0 read nil -> 7; 0 add 1 -> 1; 0 read nil -> 8           | valid with --initial '7', if that was the value before the test
+            --model set-full   | 0 read nil -> [7]; 0 add 1 -> 1; 0 read nil -> [1 7]     | valid with --initial '[7]', if that was the value before the test
+            --model kv         | 0 get nil -> "a"; 0 append "b" -> nil; 0 get nil -> "ab" | valid with --initial '"a"', if that was the value before the test
+            --model bank       | 0 read nil -> {0 5, 1 5}; 0 read nil -> {0 -2, 1 12}     | valid with --negative-balances, if overdrafts are allowed
             --model bank       | 0 read nil -> {0 5, 1 5}; 0 read nil -> {0 -2, 1 13}     |
             --model bank       | 0 read nil -> {0 5, 1 5}; 0 read nil -> {0 -2, 1 12}; 0 read nil -> 3 |
             --model register   | 0 read nil -> 7; 0 write 1 -> 1; 0 read nil -> 7         |

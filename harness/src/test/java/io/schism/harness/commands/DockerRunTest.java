@@ -48,8 +48,7 @@ class DockerRunTest {
         assertThat(left(name)).isNotEmpty();
         awaitAcknowledgements();
 
-        // SIGTERM is handled as Ctrl-C is; a build that runs in the background ignores SIGINT, and so would its
-        // children.
+        // SIGTERM is handled like Ctrl-C. SIGINT is unreliable: children of a background build ignore it.
         run.destroy();
 
         assertThat(run.waitFor(180, TimeUnit.SECONDS)).isTrue();
@@ -71,7 +70,7 @@ class DockerRunTest {
 
         assertThat(run.waitFor(180, TimeUnit.SECONDS)).isTrue();
         assertThat(run.exitValue()).isEqualTo(ExitCode.HARNESS.number());
-        assertThat(Files.readString(runs.resolve("told.log"))).contains("stopped before the cluster was ready");
+        assertThat(Files.readString(runs.resolve("output.log"))).contains("stopped before the cluster was ready");
         assertThat(directory).doesNotExist();
         assertThat(left(name)).isEmpty();
     }
@@ -98,7 +97,7 @@ class DockerRunTest {
 
     /** Starts a run in a separate JVM and waits for an output line with the given prefix. */
     private Process started(String line) throws IOException {
-        Path told = runs.resolve("told.log");
+        Path told = runs.resolve("output.log");
         Process run = OwnJvm.start(
                 told,
                 "test",
@@ -110,12 +109,12 @@ class DockerRunTest {
                 "--time-limit=90s",
                 "--runs=" + runs);
         return Await.until(
-                "a line \"" + line + "\"", PATIENCE, () -> said(told, line) ? Optional.of(run) : Optional.empty());
+                "a line \"" + line + "\"", PATIENCE, () -> hasLine(told, line) ? Optional.of(run) : Optional.empty());
     }
 
-    private static boolean said(Path file, String line) {
+    private static boolean hasLine(Path file, String line) {
         try {
-            return Files.readString(file).lines().anyMatch(said -> said.startsWith(line));
+            return Files.readString(file).lines().anyMatch(text -> text.startsWith(line));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A run that the harness cannot finish ends as unknown, keeps its verdict and removes the data of its nodes. */
+/** Tests that a run the harness cannot finish ends as unknown, writes its verdict and removes the node data. */
 @Timeout(180)
 class EarlyStopTest {
     @TempDir
@@ -100,7 +100,7 @@ class EarlyStopTest {
                 .redirectOutput(directory.resolve("output.log").toFile())
                 .start();
         Await.until(
-                "the workload runs",
+                "the workload is running",
                 Duration.ofSeconds(120),
                 () -> Optional.of(output()).filter(text -> text.contains("running register") || !process.isAlive()));
     }

@@ -79,7 +79,7 @@ class ForeignHistoriesTest {
         CommandRun run = CommandRun.of("check", file("h.edn", text.toString()));
 
         assertThat(run.exit()).as(run.out() + run.err()).isZero();
-        assertThat(run.out()).contains("took --model " + model + ", because ");
+        assertThat(run.out()).contains("Assumed --model " + model + ": ");
     }
 
     @Test
@@ -88,7 +88,7 @@ class ForeignHistoriesTest {
 
         assertThat(CommandRun.of("check", file("h.edn", keyed)).out())
                 .startsWith("valid ")
-                .contains("as with --independent", "took --model register");
+                .contains("as with --independent", "Assumed --model register");
     }
 
     @Test
@@ -97,7 +97,7 @@ class ForeignHistoriesTest {
 
         assertThat(run.exit()).isEqualTo(2);
         assertThat(run.out())
-                .contains("give --model or --workload", "--rename dance=NAME")
+                .contains("specify --model or --workload", "--rename dance=NAME")
                 .hasLineCount(2);
     }
 
@@ -205,10 +205,10 @@ class ForeignHistoriesTest {
         assertThat(CommandRun.of("check", directory.resolve("a").toString()).out())
                 .startsWith("valid ");
         assertThat(CommandRun.of("check", directory.toString()).err())
-                .contains("holds 2 reports", "such as " + directory.resolve("a"))
+                .contains("contains 2 etcd robustness reports", "such as " + directory.resolve("a"))
                 .hasLineCount(1);
         assertThat(CommandRun.of("check", part).err())
-                .contains("give the whole report: " + directory.resolve("a"))
+                .contains("specify the whole report: " + directory.resolve("a"))
                 .hasLineCount(1);
     }
 

@@ -61,9 +61,9 @@ class ForeignImageTest {
 
     @Test
     void runsWithTheImagesFlagsAndVersionWhereNoProgramIsInstalled() throws Exception {
-        images.pod(); // made of programs that the run below does not find
+        images.pod(); // build it now: the run below has an empty PATH
 
-        Path told = runs.resolve("told.log");
+        Path told = runs.resolve("output.log");
         Process run = OwnJvm.start(
                 told,
                 Map.of("PATH", Files.createDirectory(runs.resolve("nothing")).toString()),
@@ -101,7 +101,7 @@ class ForeignImageTest {
 
     @Test
     void refusesAReaperWhoseImageIsMissingInOneLineAndAtOnce() throws Exception {
-        Path told = runs.resolve("told.log");
+        Path told = runs.resolve("output.log");
         Process run = OwnJvm.start(
                 told,
                 Map.of(

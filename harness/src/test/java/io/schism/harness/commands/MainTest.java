@@ -61,10 +61,10 @@ class MainTest {
                 "bench engine"
             })
     void showsTheHelpOfEveryCommand(String command) {
-        List<String> words = new ArrayList<>(List.of(command.split(" ")));
-        words.add("--help");
+        List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
+        arguments.add("--help");
 
-        CommandRun run = CommandRun.of(words.toArray(new String[0]));
+        CommandRun run = CommandRun.of(arguments.toArray(new String[0]));
 
         assertThat(run.exit()).isZero();
         assertThat(run.err()).isEmpty();

@@ -37,7 +37,7 @@ final class OwnEngineTest {
         Needs.program("nft", "nftables");
         Needs.etcd();
         assumeTrue(System.getProperty("user.name").equals("root"), "needs root, to start a container engine");
-        Path told = folder.resolve("told.log");
+        Path told = folder.resolve("output.log");
         ProcessBuilder script = new ProcessBuilder(SCRIPT.toAbsolutePath().toString(), what)
                 .redirectErrorStream(true)
                 .redirectOutput(told.toFile());

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs the program in its own JVM, so that a test can stop and kill it. */
+/** Runs Schism in a separate JVM, so that a test can stop and kill it. */
 final class OwnJvm {
     private OwnJvm() {}
 

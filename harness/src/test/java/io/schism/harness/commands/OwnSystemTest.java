@@ -129,7 +129,7 @@ class OwnSystemTest {
     }
 
     private String verdict(Map<String, String> environment, String... options) throws Exception {
-        Path told = runs.resolve("told");
+        Path told = runs.resolve("output.log");
         Process run = OwnJvm.start(
                 told,
                 environment,
@@ -146,7 +146,9 @@ class OwnSystemTest {
                                         runs.toString()),
                                 Stream.of(options))
                         .toArray(String[]::new));
-        assertThat(run.waitFor(200, TimeUnit.SECONDS)).as("ended in time").isTrue();
+        assertThat(run.waitFor(200, TimeUnit.SECONDS))
+                .as("the run exits before the timeout")
+                .isTrue();
         return Files.readString(runs.resolve("latest").resolve("verdict.json"));
     }
 }

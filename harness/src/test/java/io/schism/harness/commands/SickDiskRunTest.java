@@ -65,7 +65,7 @@ final class SickDiskRunTest {
     private void leavesNothing(String environment, String system) throws Exception {
         Process run = amidTheFaults(environment, system);
 
-        // SIGTERM is handled as Ctrl-C is; a build in the background ignores SIGINT, and so would its children.
+        // SIGTERM is handled like Ctrl-C. SIGINT is unreliable: children of a background build ignore it.
         run.destroy();
 
         assertThat(run.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
@@ -146,7 +146,7 @@ final class SickDiskRunTest {
             Needs.containers();
         }
         Path plan = Files.writeString(folder.resolve("plan.jsonl"), PLAN + "\n");
-        Path told = folder.resolve("told.log");
+        Path told = folder.resolve("output.log");
         Process run = OwnJvm.start(
                 told,
                 "test",
@@ -156,7 +156,7 @@ final class SickDiskRunTest {
                 "--plan=" + plan,
                 "--time-limit=120s",
                 "--runs=" + folder);
-        return Await.until("every fault is proved", PATIENCE, () -> {
+        return Await.until("every fault is verified", PATIENCE, () -> {
             assertThat(run.isAlive()).as(() -> read(told)).isTrue();
             return proved() ? Optional.of(run) : Optional.empty();
         });

@@ -35,7 +35,7 @@ class SimulateCommandTest {
         List<String> shown = new ArrayList<>();
         while (example.find()) {
             CommandRun run = CommandRun.of(words(example.group(1)));
-            assertThat(run.out()).as("paste what it prints now into %s", GUIDE).isEqualTo(example.group(2));
+            assertThat(run.out()).as("the example in %s is out of date", GUIDE).isEqualTo(example.group(2));
             shown.add(example.group(1));
         }
         assertThat(shown).hasSize(2);

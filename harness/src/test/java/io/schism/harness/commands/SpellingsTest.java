@@ -87,7 +87,7 @@ class SpellingsTest {
         }
     }
 
-    /** The reference contains the help of every command. Aliases that are also ordinary words are matched in context. */
+    /** The reference includes the help of every command. Aliases that are ordinary words are matched in context. */
     @ParameterizedTest
     @MethodSource("aliases")
     void keepsEveryAliasOutOfHelpAndReference(Alias alias) throws IOException {

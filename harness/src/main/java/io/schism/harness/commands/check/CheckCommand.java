@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
             "An option that the chosen checker does not use is an error.",
             "Output: one line per history with verdict, checking time and path; assumptions and violations follow.",
             "Exit codes: 0 valid, 1 invalid, 2 unknown, 64 usage error or a malformed file, 70 harness error.",
-            "With several files the worst result counts; invalid is the worst."
+            "With several files, the worst result determines the exit code; invalid is the worst."
         })
 public final class CheckCommand extends Subcommand {
     @Parameters(
@@ -70,43 +70,44 @@ public final class CheckCommand extends Subcommand {
     @Option(
             names = "--initial",
             paramLabel = "JSON",
-            description = "Initial value, as JSON; for a bank also its total.")
+            description = "Initial value, as JSON; for bank, the balances or their total.")
     private @Nullable String initial;
 
     @Option(
             names = "--null-read",
             paramLabel = "any|unset",
-            description = "What a successful read of null means: any value (Knossos), or no value (unset, default).")
+            description = "Meaning of a read that returns null: any value (as in Knossos), or unset (default).")
     private NullRead nullRead = NullRead.UNSET;
 
     @Option(
             names = "--consistency",
             split = ",",
             paramLabel = "MODEL",
-            description =
-                    "Consistency models that must hold; strict-serializable by default; none: only --anomalies count."
-                            + " For register and cas-register: linearizable (default) or sequential.")
+            description = "Consistency models to check (default: strict-serializable); none checks only --anomalies."
+                    + " For register and cas-register: linearizable (default) or sequential.")
     private List<String> consistency = List.of();
 
     @Option(
             names = "--anomalies",
             split = ",",
             paramLabel = "NAME",
-            description = "More anomalies to look for: G1a,G2,…")
+            description = "Additional anomalies to check for, such as G1a,G2.")
     private List<String> anomalies = List.of();
 
-    @Option(names = "--linearizable-keys", description = "Infer version orders as if each key were linearizable.")
+    @Option(names = "--linearizable-keys", description = "Infer version orders assuming that each key is linearizable.")
     private boolean linearizableKeys;
 
     @Option(
             names = "--sequential-keys",
-            description = "Infer version orders as if each key were sequentially consistent.")
+            description = "Infer version orders assuming that each key is sequentially consistent.")
     private boolean sequentialKeys;
 
-    @Option(names = "--wfr-keys", description = "Infer version orders as if in a transaction writes followed reads.")
+    @Option(
+            names = "--wfr-keys",
+            description = "Infer version orders assuming that writes follow reads within a transaction.")
     private boolean wfrKeys;
 
-    @Option(names = "--negative-balances", description = "Accounts of a bank may be overdrawn.")
+    @Option(names = "--negative-balances", description = "Allow negative balances in the bank model.")
     private boolean negativeBalances;
 
     @Option(names = "--independent", description = "Values are [key value], as with jepsen.independent.")
@@ -200,11 +201,11 @@ public final class CheckCommand extends Subcommand {
 
     private void refuseWrongUsage() {
         if (model != null && workload != null) {
-            throw new UsageException(
-                    "--model (" + model + ") and --workload (" + workload + ") exclude each other; give one");
+            throw new UsageException("--model (" + model + ") and --workload (" + workload
+                    + ") are mutually exclusive; remove one of them");
         }
         if (renames.containsKey("") || renames.containsValue("")) {
-            throw new UsageException("--rename needs two names, such as publish=enqueue");
+            throw new UsageException("--rename must be OLD=NEW, such as publish=enqueue");
         }
         if (budget.isZero()) {
             throw new UsageException("--budget (0) must be positive, such as 60s");
@@ -221,7 +222,7 @@ public final class CheckCommand extends Subcommand {
         for (Path path : paths) {
             if (!path.equals(CheckSource.INPUT) && !Files.isReadable(path)) {
                 throw new UsageException(
-                        path + " does not exist or cannot be read; give a history file or a run directory");
+                        path + " does not exist or cannot be read; specify a history file or a run directory");
             }
         }
     }
@@ -233,7 +234,8 @@ public final class CheckCommand extends Subcommand {
         }
         Path directory = page.toAbsolutePath().getParent();
         if (directory == null || !Files.isWritable(directory) || Files.isDirectory(page)) {
-            throw new UsageException("--report (" + page + ") cannot be written; give a file in an existing directory");
+            throw new UsageException(
+                    "--report (" + page + ") cannot be written; specify a file in an existing directory");
         }
     }
 

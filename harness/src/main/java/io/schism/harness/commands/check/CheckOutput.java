@@ -65,7 +65,7 @@ interface CheckOutput {
         @Override
         public void write(Checked checked) {
             out.println(checked.result().verdict().word() + "  " + duration(checked.millis()) + "  " + checked.path());
-            checked.dropped().ifPresent(dropped -> detail("left out: " + dropped));
+            checked.dropped().ifPresent(dropped -> detail("Ignored " + dropped));
             checked.notes().forEach(note -> detail(note));
             if (checked.result().verdict() != Verdict.VALID) {
                 explain(checked);

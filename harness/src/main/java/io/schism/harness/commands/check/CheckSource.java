@@ -56,12 +56,12 @@ interface CheckSource {
             return below.filter(file ->
                             OF_JEPSEN.contains(String.valueOf(file.getFileName())) || file.endsWith("history.jsonl"))
                     .map(file -> new UsageException(
-                            folder + " holds several runs; give one of them, such as " + file.getParent()))
+                            folder + " contains several runs; specify one of them, such as " + file.getParent()))
                     .sorted((one, other) ->
                             String.valueOf(other.getMessage()).compareTo(String.valueOf(one.getMessage())))
                     .findFirst()
-                    .orElseGet(() -> new UsageException(
-                            folder + " holds no history.jsonl or history.edn; give a run directory or a history file"));
+                    .orElseGet(() -> new UsageException(folder
+                            + " contains no history.jsonl or history.edn; specify a run directory or a history file"));
         } catch (IOException | java.io.UncheckedIOException e) {
             return new UsageException(folder + " cannot be read: " + e.getMessage());
         }

@@ -112,8 +112,8 @@ final class CheckerChoice {
             if (!taken.contains(name)) {
                 throw new UsageException(name.flag() + " has no effect with " + judge + "; "
                         + (taken.isEmpty()
-                                ? "leave it out"
-                                : "it takes "
+                                ? "remove it"
+                                : "use only "
                                         + taken.stream()
                                                 .map(CheckerOptions.Name::flag)
                                                 .collect(Collectors.joining(", ")))

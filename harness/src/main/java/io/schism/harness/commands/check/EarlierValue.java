@@ -34,8 +34,8 @@ final class EarlierValue {
     static Optional<String> hint(Function<Object, Checker> judges, History history, Budget budget) {
         return of(history)
                 .filter(value -> valid(judges, value, history, budget))
-                .map(value ->
-                        "valid with --initial '" + OperationJson.text(value) + "', if that was there before the run");
+                .map(value -> "valid with --initial '" + OperationJson.text(value)
+                        + "', if that was the value before the test");
     }
 
     private static boolean valid(Function<Object, Checker> judges, Object value, History history, Budget budget) {

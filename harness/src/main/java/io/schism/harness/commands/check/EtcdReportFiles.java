@@ -86,8 +86,8 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
         List<String> reports =
                 files.stream().map(EtcdReportFiles::folder).distinct().toList();
         if (reports.size() > 1) {
-            throw new UsageException(path + " holds " + reports.size()
-                    + " reports of etcd's robustness tests; give one of them, such as " + reports.get(0));
+            throw new UsageException(path + " contains " + reports.size()
+                    + " etcd robustness reports; specify one of them, such as " + reports.get(0));
         }
     }
 
@@ -108,8 +108,8 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
             return;
         }
         if (below(report).size() > files.size()) {
-            throw new UsageException(path
-                    + " is one client's part of a report of etcd's robustness tests; give the whole report: " + report);
+            throw new UsageException(
+                    path + " covers only one client of an etcd robustness report; specify the whole report: " + report);
         }
     }
 
@@ -146,7 +146,7 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
         }
         if (!found) {
             throw new UsageException(
-                    path + " holds no report of etcd's robustness tests; unpack it and give the history that is in it");
+                    path + " contains no etcd robustness report; extract it and specify the history file");
         }
     }
 
@@ -159,8 +159,8 @@ record EtcdReportFiles(Path path, List<Path> files) implements CheckSource {
     @Override
     public Checker chosen(String name, Checker checker) {
         if (!name.equals(WORKLOAD)) {
-            throw new UsageException(path + " is a report of etcd's robustness tests, which " + name
-                    + " cannot check; leave the option out, or give --workload store");
+            throw new UsageException(path + " is an etcd robustness report, which " + name
+                    + " cannot check; remove the option, or use --workload store");
         }
         return EtcdReport.checker();
     }

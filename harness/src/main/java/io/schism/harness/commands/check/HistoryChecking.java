@@ -95,9 +95,9 @@ final class HistoryChecking {
             return confirmed(result, guessed);
         }
         if (result.verdict() == Verdict.VALID) {
-            unknownOperations.ifPresent(ignored -> notes.add("ignored: " + ignored));
+            unknownOperations.ifPresent(ignored -> notes.add("Ignored unsupported operations: " + ignored));
             if (result.checker().equals("bank") && options.initial() == null) {
-                notes.add("assumed that the total in the reads is right; give the expected total with --initial");
+                notes.add("Inferred the total from the reads; specify the expected total with --initial");
             }
         }
         return result;
@@ -117,7 +117,7 @@ final class HistoryChecking {
         name = guess.name();
         boolean empty = options.initial() == null && recorded.initial() == null && ModelGuess.emptyAtFirst(history);
         options = empty ? options.withInitial("") : options;
-        notes.add("took --model " + name + (empty ? " --initial '\"\"'" : "") + ", because " + guess.because());
+        notes.add("Assumed --model " + name + (empty ? " --initial '\"\"'" : "") + ": " + guess.because());
         return true;
     }
 
@@ -125,11 +125,12 @@ final class HistoryChecking {
         Set<Name> taken = CheckerChoice.optionsOf(requireNonNull(name), request.workload() != null);
         if (recorded.initial() != null && options.initial() == null && taken.contains(Name.INITIAL)) {
             options = options.withInitial(recorded.initial());
-            notes.add("took --initial '" + OperationJson.text(recorded.initial()) + "', as is usual in this format");
+            notes.add("Assumed --initial '" + OperationJson.text(recorded.initial())
+                    + "': the convention of this format");
         }
         if (!recorded.realTime() && options.consistency().isEmpty() && taken.contains(Name.CONSISTENCY)) {
             options = options.withConsistency(List.of(SESSION_SERIALIZABLE));
-            notes.add("took --consistency " + SESSION_SERIALIZABLE + ", because this format has no real-time order");
+            notes.add("Assumed --consistency " + SESSION_SERIALIZABLE + ": this format has no real-time order");
         }
     }
 
@@ -160,7 +161,7 @@ final class HistoryChecking {
         if (!recorded.realTime() && needsRealTime()) {
             return CheckResult.unknown(
                     invalid.checker(),
-                    "this format has no real-time order, which the options need; give a model without it, such as"
+                    "the options require a real-time order, which this format lacks; use a weaker model, such as"
                             + " --consistency " + SESSION_SERIALIZABLE);
         }
         Optional<String> option = missingOption(invalid);
@@ -168,7 +169,8 @@ final class HistoryChecking {
             option.ifPresent(notes::add);
             return invalid;
         }
-        return option.map(hint -> invalid.reason() + "; " + hint + " (--model " + name + " rules that out)")
+        return option.map(hint -> invalid.reason() + "; " + hint + " (otherwise, confirm the violation with --model "
+                        + name + ")")
                 .or(() -> ModelFit.otherShape(modelOf(invalid), history))
                 .map(reason -> CheckResult.unknown(invalid.checker(), reason))
                 .orElse(invalid);
@@ -187,7 +189,7 @@ final class HistoryChecking {
                 && found.keySet().equals(Set.of("negative-balance"))) {
             Checker lenient = checker(options.withNegativeBalances(true));
             return CombinedChecker.careful(lenient, history, request.budget()).verdict() == Verdict.VALID
-                    ? Optional.of("valid with --negative-balances, if accounts may be overdrawn")
+                    ? Optional.of("valid with --negative-balances, if overdrafts are allowed")
                     : Optional.empty();
         }
         return options.initial() == null

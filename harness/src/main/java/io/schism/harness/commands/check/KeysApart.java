@@ -35,7 +35,7 @@ record KeysApart(Checker checker) implements Checker {
                 .map(read -> CheckResult.unknown(
                         name(),
                         words(read) + ", such as operation " + read.index()
-                                + ", so the values hold keys; add --independent"))
+                                + ", so the values include keys; add --independent"))
                 .orElseGet(() -> checker.check(history, budget));
     }
 

@@ -71,8 +71,9 @@ final class ModelFit {
         SortedSet<String> names = names(history);
         return names.isEmpty()
                 ? "no client operation succeeded, so there is nothing to check"
-                : "no model could be guessed from the operations (" + listed(names) + "); give --model or --workload"
-                        + " (see schism check --help), and --rename " + names.first() + "=NAME if its names differ";
+                : "cannot infer a model from the operations (" + listed(names) + "); specify --model or --workload"
+                        + " (see schism check --help), and --rename " + names.first()
+                        + "=NAME if the model uses other names";
     }
 
     /** Describes the operations that the checker of this name does not know, if there are any. */
@@ -86,8 +87,8 @@ final class ModelFit {
         return unknown.isEmpty()
                 ? Optional.empty()
                 : Optional.of(listed(unknown) + (unknown.size() == 1 ? " is not an operation" : " are not operations")
-                        + " of " + checker + ", which has " + String.join(", ", known)
-                        + "; choose another --model, or give --rename "
+                        + " of " + checker + ", which supports " + String.join(", ", known)
+                        + "; choose another --model, or use --rename "
                         + unknown.stream()
                                 .limit(SHOWN)
                                 .map(name -> name + "=NAME")
@@ -127,7 +128,7 @@ final class ModelFit {
                 ? Optional.empty()
                 : Optional.of(
                         String.join(" and ", written) + " are written, but reads return " + String.join(" and ", read)
-                                + "; convert the values, or give --model to check them as they are");
+                                + "; convert the values, or specify --model to check them as they are");
     }
 
     private static boolean writesEmpty(Operation operation) {

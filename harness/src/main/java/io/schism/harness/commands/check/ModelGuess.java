@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A model inferred from the operation names and value shapes of a history.
  *
  * @param name a value for {@code --model}
- * @param because the reason, as a clause that follows "because"
+ * @param because the reason for the choice, as a lowercase clause
  */
 record ModelGuess(String name, String because) {
     /** Fallback models by operation names. The first entry whose names all occur in the history wins. */
@@ -68,7 +68,7 @@ record ModelGuess(String name, String because) {
             return Optional.of(new ModelGuess("store", "requests have keys and options"));
         }
         if (names.contains("add") && last && read instanceof Long) {
-            return Optional.of(new ModelGuess("pn-counter", "numbers are added and the last reads are marked"));
+            return Optional.of(new ModelGuess("pn-counter", "the history adds numbers and has final reads"));
         }
         if (names.contains("add")) {
             return Optional.of(ofAdditions(history, names, read));
@@ -77,7 +77,7 @@ record ModelGuess(String name, String because) {
             return Optional.of(new ModelGuess("versioned-register", "reads are invoked with [nil nil]"));
         }
         if (read instanceof Map<?, ?> && !names.contains("write")) {
-            return Optional.of(new ModelGuess("bank", "balances are read"));
+            return Optional.of(new ModelGuess("bank", "reads return a map of balances"));
         }
         if (read instanceof List<?> && names.contains("write") && !lists) {
             return Optional.empty(); // reads return lists, but no list is written
@@ -98,16 +98,16 @@ record ModelGuess(String name, String because) {
         }
         if (read != null) {
             return read instanceof List<?>
-                    ? new ModelGuess("set-full", "elements are added and all are read")
-                    : new ModelGuess("counter", "numbers are added and the sum is read");
+                    ? new ModelGuess("set-full", "the history has adds, and reads return collections")
+                    : new ModelGuess("counter", "the history has adds, and reads return a single value");
         }
         List<@Nullable Object> added = new ArrayList<>();
         history.operations().stream()
                 .filter(operation -> operation.f().equals("add") && operation.type() == Operation.Type.INVOKE)
                 .forEach(operation -> added.add(operation.value()));
         return !added.contains(null) && new HashSet<>(added).size() == added.size()
-                ? new ModelGuess("set-full", "distinct elements are added")
-                : new ModelGuess("counter", "the same amount is added repeatedly");
+                ? new ModelGuess("set-full", "every add has a distinct value")
+                : new ModelGuess("counter", "the values of adds are repeated or missing");
     }
 
     /** Returns whether unwritten keys read as the empty string, as is common in Go programs. */
@@ -132,7 +132,7 @@ record ModelGuess(String name, String because) {
                                 : steps.contains("r") && names.equals(Set.of("read"))
                                         ? "long-fork"
                                         : steps.contains("r") ? "rw-register" : "multi-register";
-        return Optional.of(new ModelGuess(name, "the steps of transactions are " + String.join(", ", steps)));
+        return Optional.of(new ModelGuess(name, "the micro-operations are " + String.join(", ", steps)));
     }
 
     /** Collects the micro-operation names if the value is a list of {@code [f, key, value]} or a Kafka transaction. */

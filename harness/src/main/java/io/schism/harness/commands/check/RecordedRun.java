@@ -51,14 +51,15 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
         try {
             RunDirectory run = RunStore.open(path);
             if (!Files.isReadable(run.historyFile())) {
-                throw new UsageException(path + " holds no history.jsonl; give a run directory or a history file");
+                throw new UsageException(
+                        path + " contains no history.jsonl; specify a run directory or a history file");
             }
             // Schism records operations in the order of events.
             boolean ordered = options.order() == HistoryOptions.Order.AUTO && Files.exists(run.infoFile());
             HistoryOptions reading = ordered ? options.withOrder(HistoryOptions.Order.LINES) : options;
             return new RecordedRun(path, run, reading.withTolerateTornEnd(true));
         } catch (RunStoreException e) {
-            throw new UsageException(e.getMessage() + (at(path) ? "" : "; give a run directory or a history file"));
+            throw new UsageException(e.getMessage() + (at(path) ? "" : "; specify a run directory or a history file"));
         }
     }
 
@@ -71,7 +72,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
     public Optional<Checker> ownChecker(CheckerOptions given) {
         RunInfo info = run.readInfo()
                 .orElseThrow(() -> new UsageException(run.infoFile()
-                        + " is missing or damaged, so the run's workload is unknown; give --model or --workload"));
+                        + " is missing or corrupt, so the run's workload is unknown; specify --model or --workload"));
         List<Checker> checkers = new ArrayList<>(workload(info)
                 .map(workload -> checkers(workload, info, given))
                 .orElseGet(() -> List.of(CheckerChoice.workload(info.workload(), given))));
@@ -163,7 +164,7 @@ record RecordedRun(Path path, RunDirectory run, HistoryOptions options) implemen
             return CheckSource.super.page(checked, command);
         }
         List<String> notes = new ArrayList<>(run.readNotes());
-        checked.dropped().ifPresent(dropped -> notes.add("left out of the history: " + dropped));
+        checked.dropped().ifPresent(dropped -> notes.add("The history omits " + dropped));
         RunRecord record = new RunRecord(
                 info.get(),
                 checked.history(),
