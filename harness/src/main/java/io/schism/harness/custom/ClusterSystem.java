@@ -64,8 +64,8 @@ interface ClusterSystem extends TestedSystem {
             client.open(node.name());
         } catch (Exception e) {
             throw new EnvironmentException(
-                    "a client could not be opened at " + node + ": " + e
-                            + "; when a node is down, let the operations fail instead",
+                    "cannot open a client for " + node + ": " + e
+                            + "; open() must not throw when a node is down, so fail in invoke() instead",
                     e);
         }
         Runnable closing = () -> {

@@ -26,7 +26,7 @@ public abstract class ContainerCluster implements Cluster {
     public Optional<String> missing() {
         return DockerClientFactory.instance().isDockerAvailable()
                 ? Optional.empty()
-                : Optional.of("no container engine answers; start one, or point DOCKER_HOST at it");
+                : Optional.of("no container engine is reachable; start Docker or set DOCKER_HOST");
     }
 
     @Override
@@ -53,7 +53,8 @@ public abstract class ContainerCluster implements Cluster {
                 .getBindings()
                 .get(ExposedPort.tcp(port));
         if (bindings == null || bindings.length == 0) {
-            throw new IllegalStateException(node + " does not publish port " + port + " now");
+            throw new IllegalStateException(
+                    node + " has no mapping for port " + port + "; check that it is running and exposes the port");
         }
         return container(node).getHost() + ":" + bindings[0].getHostPortSpec();
     }

@@ -36,14 +36,15 @@ final class CustomFaults {
             List<String> methods = METHODS.get(name);
             if (methods == null) {
                 throw new IllegalArgumentException(
-                        "fault (" + name + ") is not supported for your own cluster; choose kill, pause or partition");
+                        "fault (" + name
+                                + ") is not supported by the Cluster interface; use kill, pause or partition, or extend ProcessCluster");
             }
             List<String> missing = methods.stream()
                     .filter(method -> !implemented(cluster, method))
                     .toList();
             if (!missing.isEmpty()) {
-                throw new IllegalArgumentException("fault " + name + " needs "
-                        + cluster.getClass().getSimpleName() + " to implement " + String.join(" and ", missing)
+                throw new IllegalArgumentException("fault " + name + " requires "
+                        + cluster.getClass().getSimpleName() + " to implement " + enumerate(missing)
                         + "; see Cluster");
             }
             chosen.addAll(name.equals("partition") ? betweenNodes() : List.of(name));
@@ -75,15 +76,15 @@ final class CustomFaults {
         }
         return missing.isEmpty()
                 ? Optional.empty()
-                : Optional.of("it needs " + cluster.getClass().getSimpleName() + " to implement "
-                        + String.join(" and ", missing) + "; see ProcessCluster");
+                : Optional.of("requires " + cluster.getClass().getSimpleName() + " to implement " + enumerate(missing)
+                        + "; see ProcessCluster");
     }
 
     /**
-     * Checks that the cluster overrides none of the fault methods of {@link Cluster}, which are
-     * never called for processes.
+     * Checks that the cluster overrides none of the fault methods of {@link Cluster}, which are never called for
+     * processes.
      *
-     * @throws IllegalArgumentException if it does
+     * @throws IllegalArgumentException if it overrides one
      */
     static void refuseIgnoredOverrides(ProcessCluster cluster) {
         List<String> ignored = Arrays.stream(Cluster.class.getMethods())
@@ -98,6 +99,12 @@ final class CustomFaults {
                     + String.join(", ", ignored) + ", but Schism injects the faults of a ProcessCluster itself;"
                     + " remove the overrides, or implement Cluster instead");
         }
+    }
+
+    /** Joins method names as in {@code cut(), heal() and lost()}. */
+    private static String enumerate(List<String> methods) {
+        int last = methods.size() - 1;
+        return (last == 0 ? "" : String.join("(), ", methods.subList(0, last)) + "() and ") + methods.get(last) + "()";
     }
 
     private static boolean overrides(Cluster cluster, Method method) {

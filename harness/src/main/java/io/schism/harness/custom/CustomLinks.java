@@ -25,7 +25,7 @@ final class CustomLinks implements NetworkControl {
     public Optional<String> refusal(LinkImpairment impairment) {
         return impairment instanceof Drop
                 ? Optional.empty()
-                : Optional.of("a user-defined cluster can only drop messages, not " + impairment.kind() + " them");
+                : Optional.of("the Cluster interface supports only dropping messages, not " + impairment.kind());
     }
 
     @Override

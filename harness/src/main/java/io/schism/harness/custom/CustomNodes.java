@@ -66,7 +66,7 @@ final class CustomNodes implements Environment, ProcessControl {
             step.run();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new FaultException("interrupted in " + what, e);
+            throw new FaultException(what + " was interrupted", e);
         } catch (Exception e) {
             throw new FaultException(what + " failed: " + e, e);
         }
@@ -101,7 +101,7 @@ final class CustomNodes implements Environment, ProcessControl {
             throw new StoreException(Kind.OTHER, String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
             answer.cancel(true);
-            throw new StoreException(Kind.TIMEOUT, "nothing within " + deadline.toMillis() + " ms", e);
+            throw new StoreException(Kind.TIMEOUT, "no response within " + deadline.toMillis() + " ms", e);
         }
     }
 
@@ -129,15 +129,15 @@ final class CustomNodes implements Environment, ProcessControl {
             cluster.start();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted while the cluster started", e);
+            throw new EnvironmentException("interrupted while starting the cluster", e);
         } catch (Exception e) {
-            throw new EnvironmentException("the cluster did not start: " + e, e);
+            throw new EnvironmentException("the cluster failed to start: " + e, e);
         }
     }
 
     @Override
     public InetSocketAddress clientAddress(Node node) {
-        throw new IllegalStateException("clients of this cluster know where its nodes are");
+        throw new IllegalStateException("a user-defined cluster does not expose client addresses");
     }
 
     @Override
@@ -240,9 +240,9 @@ final class CustomNodes implements Environment, ProcessControl {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted while the cluster stopped", e);
+            throw new EnvironmentException("interrupted while stopping the cluster", e);
         } catch (Exception e) {
-            throw new EnvironmentException("the cluster did not stop: " + e, e);
+            throw new EnvironmentException("the cluster failed to stop: " + e, e);
         }
     }
 }

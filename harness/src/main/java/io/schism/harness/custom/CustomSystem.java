@@ -22,7 +22,7 @@ record CustomSystem(String name, Cluster cluster, CustomNodes nodes) implements 
 
     @Override
     public Launch launch(Site site, List<Site> all) {
-        throw new IllegalStateException(name + " starts its nodes itself");
+        throw new IllegalStateException(name + " starts its own nodes");
     }
 
     @Override

@@ -26,7 +26,7 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
 
     @Override
     public String summary() {
-        return "A system of your own.";
+        return "A user-defined system.";
     }
 
     @Override
@@ -57,7 +57,7 @@ record CustomType(String name, Cluster cluster, List<SessionWorkload> workloads,
 
     @Override
     public Optional<String> refusal(String program) {
-        return Optional.of(name + " chooses the program of its nodes itself and would ignore " + program + "; omit it");
+        return Optional.of(name + " starts its own binary and would ignore " + program + "; omit the option");
     }
 
     @Override

@@ -34,12 +34,12 @@ record FencingWorkload(String prefix) implements SessionWorkload {
     @Override
     public Description description() {
         return new Description(
-                "take a lock, note its fencing token, and release it",
-                "each token of a lock is greater than all before it",
-                "All clients want the same lock for two seconds, then the next one. So each lock is unused most of the time",
-                "tokens that begin again after a quiet time or a change of leader",
-                "two holders at the same time",
-                "anything but locks");
+                "acquire a lock, record its fencing token, and release it",
+                "the fencing tokens of each lock increase strictly",
+                "All clients contend for one lock for 2 s and then move to the next, so each lock is idle most of the time",
+                "tokens that are reset after an idle period or a leader change",
+                "two clients holding a lock at the same time",
+                "all operations other than locking");
     }
 
     @Override

@@ -39,10 +39,10 @@ final class LoggedRoles {
                     .filter(each -> each.name().toLowerCase(Locale.ROOT).equals(word))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "roles() names " + word + "; it may name leader, follower and candidate"));
+                            "roles() has the unknown key " + word + "; use leader, follower or candidate"));
             if (!pattern.contains("(?<" + TERM + ">")) {
                 throw new IllegalArgumentException(
-                        "the pattern for " + word + " has no group for the term; write it as (?<term>\\d+)");
+                        "the roles() pattern for " + word + " does not capture the term; add the group (?<term>\\d+)");
             }
             patterns.put(role, Pattern.compile(pattern));
         });

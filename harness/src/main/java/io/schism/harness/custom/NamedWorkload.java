@@ -1,5 +1,6 @@
 package io.schism.harness.custom;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Checker;
 import io.schism.checkers.catalog.CheckerOptions;
 import io.schism.checkers.history.Operation;
@@ -89,7 +90,7 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
         }
         if (invocation.f().equals(COMPARE_AND_SET)) {
             if (!(answer instanceof Boolean replaced)) {
-                throw new IllegalArgumentException("cas must return true or false, not " + answer);
+                throw new IllegalArgumentException("cas must return true or false, but returned " + answer);
             }
             return replaced ? Outcome.ok(invocation.value()) : Outcome.fail("value did not match");
         }
@@ -99,8 +100,8 @@ record NamedWorkload(SessionWorkload original, String prefix) implements Derived
     /** Returns the transaction with the results of its reads filled in. */
     private static List<Object> filled(List<List<?>> steps, @Nullable Object answer) {
         if (!(answer instanceof List<?> found) || found.size() != steps.size()) {
-            throw new IllegalArgumentException(
-                    "txn must return a list with something for each of its " + steps.size() + " steps, not " + answer);
+            throw new IllegalArgumentException("txn must return a list of " + Amounts.count(steps.size(), "element")
+                    + ", one per micro-operation, but returned " + answer);
         }
         List<Object> filled = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {

@@ -56,7 +56,7 @@ final class OwnClasses extends URLClassLoader {
             Path path = Path.of(word).toAbsolutePath().normalize();
             if (!Files.exists(path)) {
                 throw new IllegalArgumentException(
-                        "--plugin (" + word + ") does not exist; name a jar or a directory of classes");
+                        "--plugin (" + word + ") does not exist; specify a jar or a directory of classes");
             }
             if (Files.isRegularFile(path)) {
                 own.add(path);
@@ -92,7 +92,7 @@ final class OwnClasses extends URLClassLoader {
         try {
             return path.toUri().toURL();
         } catch (MalformedURLException e) {
-            throw new IllegalArgumentException("--plugin (" + path + ") cannot be a class path", e);
+            throw new IllegalArgumentException("--plugin (" + path + ") is not a valid class path entry", e);
         }
     }
 
@@ -125,9 +125,8 @@ final class OwnClasses extends URLClassLoader {
             }
         }
         if (found.isEmpty() && !incomplete.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "--plugin has no cluster, but " + incomplete.get(0)
-                            + "; put the libraries it needs into a lib directory next to it, or run mvn dependency:copy-dependencies");
+            throw new IllegalArgumentException("--plugin contains no usable Cluster class: " + incomplete.get(0)
+                    + "; put its dependencies in a lib directory next to it, or run mvn dependency:copy-dependencies");
         }
         return found;
     }

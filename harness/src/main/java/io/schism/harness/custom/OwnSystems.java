@@ -31,13 +31,13 @@ public final class OwnSystems {
             if (provided(FaultProvider.class, classes).isEmpty() && systems.isEmpty()) {
                 throw new IllegalArgumentException(
                         "--plugin (" + path
-                                + ") has no cluster; write a public class that extends ProcessCluster and has a constructor without arguments");
+                                + ") contains no Cluster class; add a public subclass of ProcessCluster with a no-argument constructor");
             }
             Systems.add(systems);
             FaultCatalog.findProvidersIn(classes);
         } catch (ServiceConfigurationError e) {
             throw new IllegalArgumentException(
-                    "--plugin (" + path + "): " + e.getMessage() + "; correct its META-INF/services", e);
+                    "--plugin (" + path + "): " + e.getMessage() + "; check its META-INF/services", e);
         }
     }
 

@@ -68,7 +68,8 @@ public abstract class ProcessCluster implements Cluster {
     public final String setting(String name) {
         String usual = settings().get(name);
         if (usual == null) {
-            throw new IllegalArgumentException("there is no setting " + name + "; give it a default in settings()");
+            throw new IllegalArgumentException(
+                    "unknown setting " + name + "; declare it with a default value in settings()");
         }
         return given.getOrDefault(name, usual);
     }
@@ -166,7 +167,7 @@ public abstract class ProcessCluster implements Cluster {
     public final String address(String node) {
         Environment running = environment;
         if (running == null) {
-            throw new IllegalStateException("the nodes have no addresses before the run begins");
+            throw new IllegalStateException("node addresses are available only during a run");
         }
         InetSocketAddress address = running.clientAddress(new Node(node));
         return address.getHostString() + ":" + address.getPort();
@@ -216,10 +217,10 @@ public abstract class ProcessCluster implements Cluster {
             return command(node, all);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted while " + node.name() + " was started", e);
+            throw new EnvironmentException("interrupted while starting " + node.name(), e);
         } catch (Exception e) {
             throw new EnvironmentException(
-                    getClass().getSimpleName() + ".command failed for " + node.name() + ": " + e, e);
+                    getClass().getSimpleName() + ".command() failed for " + node.name() + ": " + e, e);
         }
     }
 }

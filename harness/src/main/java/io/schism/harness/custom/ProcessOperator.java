@@ -90,7 +90,9 @@ final class ProcessOperator
                 .map(Site::node)
                 .findFirst()
                 .orElseThrow(() -> new StoreException(
-                        Kind.OTHER, "members() names " + address + ", where no node is reached", null));
+                        Kind.OTHER,
+                        "members() returned " + address + ", which is not the advertised address of any node",
+                        null));
     }
 
     private ProcessNode process(Site site) {

@@ -40,12 +40,12 @@ final class SequentialClass implements Model {
         } catch (NoSuchMethodException e) {
             throw new IllegalArgumentException(
                     type.getSimpleName()
-                            + " needs a constructor without arguments, and must be static when it is nested",
+                            + " must have a no-argument constructor, and must be static if it is a nested class",
                     e);
         }
         if (lacks("equals", Object.class) || lacks("hashCode")) {
             throw new IllegalArgumentException(type.getSimpleName()
-                    + " needs equals and hashCode of its own, so that equal states are known to be equal");
+                    + " must override equals and hashCode, which the checker uses to compare states");
         }
         this.methods = Arrays.stream(type.getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()) && !Modifier.isStatic(method.getModifiers()))
@@ -55,14 +55,14 @@ final class SequentialClass implements Model {
                 .toList();
         if (methods.isEmpty()) {
             throw new IllegalArgumentException(
-                    type.getSimpleName() + " has no public method that could be an operation");
+                    type.getSimpleName() + " declares no public instance methods to use as operations");
         }
         for (Method method : methods) {
             method.setAccessible(true);
             for (Class<?> argument : method.getParameterTypes()) {
                 if (!ARGUMENTS.contains(argument)) {
                     throw new IllegalArgumentException(type.getSimpleName() + "." + method.getName() + " takes a "
-                            + argument.getSimpleName() + "; arguments must be long, int, boolean or String");
+                            + argument.getSimpleName() + "; parameters must be long, int, boolean or String");
                 }
             }
         }
@@ -73,7 +73,7 @@ final class SequentialClass implements Model {
         try {
             return type.getMethod(method, arguments).getDeclaringClass() == Object.class;
         } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("every object has " + method, e);
+            throw new IllegalStateException("Object does not declare " + method, e);
         }
     }
 
@@ -90,7 +90,8 @@ final class SequentialClass implements Model {
     @Override
     public Object initial(@Nullable Object value) {
         if (value != null) {
-            throw new NotInModelException(name() + " begins as its constructor makes it");
+            throw new NotInModelException(
+                    name() + " does not accept an initial value; its constructor defines the initial state");
         }
         return new State(List.of(), made());
     }
@@ -176,7 +177,7 @@ final class SequentialClass implements Model {
             try {
                 return method.invoke(object, values);
             } catch (IllegalAccessException e) {
-                throw new IllegalStateException("it was made accessible", e);
+                throw new IllegalStateException("cannot access " + method, e);
             }
         }
     }

@@ -34,11 +34,11 @@ record SequentialWorkload(SequentialClass model, String prefix) implements Sessi
     public Description description() {
         return new Description(
                 "call the methods of " + name(),
-                "every answer is one that an object of this class could give",
-                "Each key is an object of its own",
-                "answers that no order of the calls explains",
-                "what spans several objects",
-                "anything but these methods");
+                "the history is linearizable with this class as the sequential specification",
+                "Each key is a separate instance",
+                "responses that no sequential order of the calls can produce",
+                "anomalies that involve several keys",
+                "all operations other than these methods");
     }
 
     @Override

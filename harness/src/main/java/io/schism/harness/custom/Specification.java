@@ -21,8 +21,8 @@ interface Specification {
     static Specification named(String name) {
         if (!NAMES.contains(name)) {
             throw new IllegalArgumentException("workload (" + name
-                    + ") does not fit clusters of your own; choose one of " + String.join(", ", NAMES)
-                    + ", or give a specification class");
+                    + ") is not available for user-defined clusters; use one of " + String.join(", ", NAMES)
+                    + ", or provide a specification class");
         }
         if (name.equals(FencingWorkload.NAME)) {
             return FencingWorkload::new;

@@ -81,7 +81,8 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
         return part.verdict() == Verdict.INVALID && part.contradictedAt().orElse(spoilt) >= spoilt
                 ? CheckResult.unknown(
                         part.checker(),
-                        "not counted, because the harness had already damaged the cluster: " + part.reason())
+                        "inconclusive, because a harness failure or a partially injected fault may have caused this violation: "
+                                + part.reason())
                 : part;
     }
 
@@ -94,7 +95,7 @@ public record CombinedChecker(String name, List<Checker> checkers, List<CheckRes
         } catch (OutOfMemoryError e) {
             return CheckResult.unknown(
                     checker.name(),
-                    "the heap is full; raise it with SCHISM_JAVA_OPTS=-Xmx8g, or check a smaller history");
+                    "the heap is full; increase it with SCHISM_JAVA_OPTS=-Xmx8g, or check a smaller history");
         }
     }
 }

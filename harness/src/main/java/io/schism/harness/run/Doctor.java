@@ -72,7 +72,7 @@ public final class Doctor {
             return findings;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new EnvironmentException("interrupted", e);
+            throw new EnvironmentException("interrupted while checking this machine", e);
         } finally {
             asking.shutdown();
         }
@@ -121,15 +121,14 @@ public final class Doctor {
     /** Checks support for local nodes, clock faults and cgroups. */
     private static List<Finding> local() {
         List<Finding> findings = new ArrayList<>();
-        findings.add(new Finding("local", true, "nodes as processes of this machine"));
-        findings.add(finding("clocks", VdsoProbe.refusal(), "each node can have a time of its own"));
+        findings.add(new Finding("local", true, "nodes can run as local processes"));
+        findings.add(finding("clocks", VdsoProbe.refusal(), "clock faults are supported"));
         Map<String, List<String>> refusals =
                 ControlGroups.ofThisMachine("doctor").refusals();
         refusals.forEach((why, controllers) ->
-                findings.add(new Finding("groups", false, "no " + String.join(", ", controllers) + ": " + why)));
+                findings.add(new Finding("cgroups", false, "no " + String.join(", ", controllers) + ": " + why)));
         if (refusals.isEmpty()) {
-            findings.add(
-                    new Finding("groups", true, "nodes can be frozen, and run short of memory and processor time"));
+            findings.add(new Finding("cgroups", true, "freeze, memory and CPU faults are supported"));
         }
         return findings;
     }
@@ -139,7 +138,7 @@ public final class Doctor {
         try {
             folder = ScratchFiles.folder("doctor");
             try (NodeDisks disks = NodeDisks.create(List.of(new Node("n1")), folder, false)) {
-                return List.of(finding("disks", disks.lossRefusal(), "each node can have a disk that fails"));
+                return List.of(finding("disks", disks.lossRefusal(), "disk faults and power loss are supported"));
             }
         } finally {
             delete(folder);
@@ -163,7 +162,7 @@ public final class Doctor {
             findings.add(new Finding(
                     "docker", limits.clients().isEmpty(), limits.clients().orElseGet(engine::description)));
             limits.mounts().ifPresent(why -> findings.add(new Finding("docker disks", false, why)));
-            limits.control().ifPresent(why -> findings.add(new Finding("docker control groups", false, why)));
+            limits.control().ifPresent(why -> findings.add(new Finding("docker cgroups", false, why)));
             return findings;
         } catch (EnvironmentException e) {
             return List.of(new Finding("docker", false, String.valueOf(e.getMessage())));
@@ -177,7 +176,7 @@ public final class Doctor {
         try {
             DirectoryTree.remove(folder);
         } catch (IOException e) {
-            throw new EnvironmentException("could not remove " + folder + ": " + e.getMessage(), e);
+            throw new EnvironmentException("cannot remove " + folder + ": " + e.getMessage(), e);
         }
     }
 }

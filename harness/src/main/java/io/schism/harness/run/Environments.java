@@ -41,7 +41,7 @@ public final class Environments {
         if (own.isPresent()) {
             if (!own.get().name().equals(configuration.environment())) {
                 throw new EnvironmentException(
-                        system.name() + " starts its nodes itself and cannot use --env " + configuration.environment()
+                        system.name() + " starts its own nodes and cannot use --env " + configuration.environment()
                                 + "; use --env " + own.get().name());
             }
             return own.get();

@@ -71,8 +71,8 @@ final class FaultPlanning {
                 .anyMatch(item ->
                         item.fault().equals("partition") && item.variant().isEmpty());
         if (split && configuration.nodes() < 2 && !selected.everything()) {
-            throw new IllegalArgumentException("--faults partition cannot split a cluster of one node; give --nodes 3,"
-                    + " or partition:client-node to cut the clients from it");
+            throw new IllegalArgumentException("--faults partition requires at least 2 nodes; use --nodes 3,"
+                    + " or partition:client-node to partition the clients from the node");
         }
         return selected;
     }
@@ -105,7 +105,7 @@ final class FaultPlanning {
      * The faults of a run, ready to start.
      *
      * @param needs the controls that the faults use
-     * @param words a phrase for the progress message, such as {@code under 5 faults}
+     * @param words a phrase for the progress message, such as {@code with 5 faults}
      * @param start starts a nemesis with these faults
      */
     record Faults(Set<Control<?>> needs, String words, BiConsumer<Nemesis, RunLog> start) {}
@@ -118,14 +118,14 @@ final class FaultPlanning {
     Faults faults(Controls controls, Consumer<String> narrator) {
         if (configuration.aimed()) {
             Aiming aiming = new Aiming(catalog, controls, configuration.timeLimit(), configuration.seed());
-            aiming.leftOutInWords().forEach(left -> narrator.accept("left out " + left));
-            return new Faults(needs(), "under aimed faults", (nemesis, log) -> nemesis.start(aiming, log));
+            aiming.leftOutInWords().forEach(left -> narrator.accept("skipping " + left));
+            return new Faults(needs(), "with targeted faults", (nemesis, log) -> nemesis.start(aiming, log));
         }
         Plan plan = plan(controls, narrator);
         int faults = plan.faults().size();
         return new Faults(
                 catalog.needs(plan),
-                faults == 0 ? "without faults" : "under " + Amounts.count(faults, "fault"),
+                faults == 0 ? "without faults" : "with " + Amounts.count(faults, "fault"),
                 (nemesis, log) -> nemesis.start(plan));
     }
 
@@ -136,7 +136,7 @@ final class FaultPlanning {
         }
         Repertoire repertoire =
                 catalog.repertoire(selection, controls, configuration.profile(), configuration.keepQuorum());
-        repertoire.leftOutInWords().forEach(left -> narrator.accept("left out " + left));
+        repertoire.leftOutInWords().forEach(left -> narrator.accept("skipping " + left));
         ScheduleOptions options = ScheduleOptions.of(configuration.profile(), configuration.timeLimit());
         options = configuration.faultInterval().map(options::withInterval).orElse(options);
         // Every fault family that the user named must be injected, or the verdict is unknown.
@@ -151,11 +151,11 @@ final class FaultPlanning {
      */
     Optional<String> missing(NemesisSummary done) {
         if (configuration.aimed() && done.happened().isEmpty()) {
-            return Optional.of("no fault happened: "
+            return Optional.of("no fault was injected: "
                     + done.missed().stream()
                             .map(NemesisSummary.Missed::why)
                             .findFirst()
-                            .orElse("no scenario fits this cluster and --time-limit"));
+                            .orElse("no fault scenario is possible with this cluster and --time-limit"));
         }
         Set<String> asked = new LinkedHashSet<>();
         selection.items().forEach(item -> asked.add(item.fault()));
@@ -167,14 +167,14 @@ final class FaultPlanning {
         if (!missing.isEmpty() && (!choice || done.happened().isEmpty())) {
             return Optional.of(
                     choice
-                            ? "no fault happened" + why(missing, done)
-                            : missing.get(0) + " never happened" + why(missing, done));
+                            ? "no fault was injected" + why(missing, done)
+                            : missing.get(0) + " was never injected" + why(missing, done));
         }
         return given.flatMap(plan -> plan.faults().stream()
                 .filter(fault -> fault.at().compareTo(configuration.timeLimit()) >= 0)
                 .findFirst()
-                .map(late -> late.label() + " is planned for " + Durations.written(late.at())
-                        + ", after the end of the run; give a longer --time-limit"));
+                .map(late -> late.label() + " is scheduled at " + Durations.written(late.at())
+                        + ", after the end of the run; increase --time-limit"));
     }
 
     /** Returns whether individual faults are optional, so that any one injected fault suffices. */
@@ -187,8 +187,7 @@ final class FaultPlanning {
                 + missing.stream()
                         .flatMap(family -> done.whyNone(family).stream())
                         .findFirst()
-                        .orElse(
-                                "the run was too short for it; give a longer --time-limit or a shorter --fault-interval");
+                        .orElse("the run was too short; increase --time-limit or decrease --fault-interval");
     }
 
     /** Creates a nemesis without starting it. */

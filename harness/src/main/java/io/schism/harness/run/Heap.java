@@ -7,7 +7,7 @@ import java.lang.management.MemoryUsage;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The Java heap of the harness: how full it is, and what to tell the user when it runs out. Thread-safe. */
+/** Detects heap exhaustion in the harness and describes it for the user. Thread-safe. */
 public final class Heap {
     private static final long MEGABYTE = 1 << 20;
     private static final int MAX_CAUSES = 10;

@@ -11,9 +11,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stops a run whose own JVM is in trouble: the heap is nearly full, or a thread has died of an
- * {@link Error}. The run can
- * then still heal its faults, remove its nodes and check what it has recorded. Thread-safe.
+ * Stops a run if the heap is nearly full or a thread has died of an {@link Error}. The run can then still heal its
+ * faults, remove its nodes and check the recorded history. Thread-safe.
  */
 final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -21,7 +20,7 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
 
     private final Runnable stop;
     private final @Nullable UncaughtExceptionHandler previous = Thread.getDefaultUncaughtExceptionHandler();
-    /** Released at the first sign of trouble, so that there is memory for the teardown. */
+    /** Released when a thread dies, to free memory for the teardown. */
     private final AtomicReference<byte @Nullable []> reserve = new AtomicReference<>(new byte[RESERVE_BYTES]);
 
     private final AtomicReference<@Nullable Death> death = new AtomicReference<>();
@@ -35,7 +34,7 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
     }
 
     /**
-     * Watches until it is closed.
+     * Starts a watchdog that runs until it is closed.
      *
      * @param nearlyFull whether the workload must stop for lack of memory; polled
      * @param stop ends the current phase of the run; called from any thread
@@ -80,7 +79,7 @@ final class JvmWatchdog implements UncaughtExceptionHandler, AutoCloseable {
     Optional<InternalFailure> failure() {
         return Optional.ofNullable(death.get())
                 .map(first -> new InternalFailure(
-                        "thread " + first.thread() + " of the harness died: "
+                        "harness thread " + first.thread() + " died: "
                                 + Heap.exhaustion(first.error()).orElseGet(first.error()::toString),
                         first.nanoTime()));
     }

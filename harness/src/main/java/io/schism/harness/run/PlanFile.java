@@ -34,9 +34,12 @@ public final class PlanFile {
             }
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(
-                    "--plan " + file + ", line " + number + ", is not JSON; give the faults.jsonl of a run", e);
+                    "--plan " + file + ", line " + number
+                            + ", is not valid JSON; use the faults.jsonl of a run or builtin:NAME",
+                    e);
         } catch (IOException e) {
-            throw new IllegalArgumentException("--plan " + file + " cannot be read; give the faults.jsonl of a run", e);
+            throw new IllegalArgumentException(
+                    "--plan " + file + " cannot be read; use the faults.jsonl of a run or builtin:NAME", e);
         }
         return Plan.fromMaps(lines);
     }

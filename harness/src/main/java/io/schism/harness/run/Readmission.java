@@ -51,7 +51,7 @@ final class Readmission {
                         }));
                 log.note(
                         node
-                                + " was added to the cluster again after all faults were healed: its removal had timed out, but took effect");
+                                + " was re-added after all faults were healed, because a removal request that timed out had taken effect");
             }
             return !missing.isEmpty();
         } catch (FaultException e) {

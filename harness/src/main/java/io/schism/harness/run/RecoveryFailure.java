@@ -59,7 +59,7 @@ final class RecoveryFailure {
             Thread.currentThread().interrupt();
             return Optional.empty();
         } catch (ExecutionException | TimeoutException e) {
-            return Optional.empty(); // the caller still has the reason for which it stopped waiting
+            return Optional.empty(); // the caller falls back to its own error message
         } finally {
             diagnosis.cancel(true);
         }

@@ -77,13 +77,13 @@ public record RunConfiguration(
      */
     public RunConfiguration {
         if (!List.of("local", "docker", "ssh").contains(environment)) {
-            throw new IllegalArgumentException("--env (" + environment + ") is not known; it is local, docker or ssh");
+            throw new IllegalArgumentException("--env (" + environment + ") is unknown; use local, docker or ssh");
         }
         hosts = List.copyOf(hosts);
         checkHosts(environment, hosts, nodes);
         if (nodes < 1 || nodes > MOST_NODES) {
             throw new IllegalArgumentException(
-                    "--nodes (" + nodes + ") must be between 1 and " + MOST_NODES + "; 3 or 5 are usual");
+                    "--nodes (" + nodes + ") must be between 1 and " + MOST_NODES + "; typical clusters have 3 or 5");
         }
         if (!(rate >= 0) || rate > 1e9) {
             throw new IllegalArgumentException(
@@ -110,21 +110,22 @@ public record RunConfiguration(
         if (environment.equals("ssh") == hosts.isEmpty()) {
             throw new IllegalArgumentException(
                     hosts.isEmpty()
-                            ? "--env ssh needs machines; name them: --hosts a,b,c"
-                            : "--hosts is for --env ssh, not for --env " + environment + "; leave one of them out");
+                            ? "--env ssh requires --hosts, such as --hosts a,b,c"
+                            : "--hosts requires --env ssh, not --env " + environment
+                                    + "; use --env ssh or omit --hosts");
         }
         for (String host : hosts) {
             if (!HOST.matcher(host).matches()) {
                 throw new IllegalArgumentException(
-                        "--hosts (" + host + ") is not a valid SSH host; write a,b,c or user@a");
+                        "--hosts (" + host + ") is not a valid SSH host; use a form such as a,b,c or user@a");
             }
         }
         if (hosts.stream().distinct().count() < hosts.size()) {
-            throw new IllegalArgumentException("--hosts names a machine twice; each can have one node");
+            throw new IllegalArgumentException("--hosts contains a duplicate; each host runs one node");
         }
         if (!hosts.isEmpty() && nodes > hosts.size()) {
-            throw new IllegalArgumentException(
-                    "--nodes (" + nodes + ") needs as many --hosts, and there are " + hosts.size());
+            throw new IllegalArgumentException("--nodes (" + nodes + ") exceeds the number of --hosts (" + hosts.size()
+                    + "); each host runs one node");
         }
     }
 

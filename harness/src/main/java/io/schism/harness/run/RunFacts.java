@@ -61,13 +61,13 @@ final class RunFacts {
                 .map(Class::getSimpleName)
                 .collect(Collectors.joining(" and "));
         if (!lacking.isEmpty()) {
-            throw new IllegalArgumentException("workload (" + workload.name() + ") needs " + lacking + ", which "
-                    + system.name() + " does not offer; choose another --system or --workload");
+            throw new IllegalArgumentException("workload (" + workload.name() + ") requires " + lacking + ", which "
+                    + system.name() + " does not support; choose another --system or --workload");
         }
         return system;
     }
 
-    /** Refuses options that a system which starts its own nodes would ignore, although the run would report them. */
+    /** Rejects options that have no effect on a system that starts its own nodes, so that runs do not report them. */
     private static void refuseIgnoredOptions(RunConfiguration configuration) {
         SystemType type = configuration.system();
         if (!type.startsOwnNodes()) {
@@ -84,9 +84,10 @@ final class RunFacts {
             ignored.add("--keep-data");
         }
         if (!ignored.isEmpty()) {
-            throw new IllegalArgumentException(type.name() + " starts its " + Amounts.count(type.usualNodes(), "node")
-                    + " itself and would ignore " + String.join(" and ", ignored) + "; omit "
-                    + (ignored.size() == 1 ? "that option" : "these options"));
+            throw new IllegalArgumentException(
+                    type.name() + " always starts " + Amounts.count(type.usualNodes(), "node")
+                            + " of its own and would ignore " + String.join(" and ", ignored) + "; omit "
+                            + (ignored.size() == 1 ? "that option" : "these options"));
         }
     }
 

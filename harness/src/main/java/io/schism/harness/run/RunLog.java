@@ -86,7 +86,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         } catch (IOException e) {
             throw new EnvironmentException(
                     "cannot write " + directory.historyFile() + " (" + e.getMessage()
-                            + "); give a writable directory with --runs",
+                            + "); specify a writable directory with --runs",
                     e);
         }
     }
@@ -110,7 +110,7 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
                 : null;
     }
 
-    /** Starts to record which roles the nodes take, until the log is closed. */
+    /** Records the role changes of the nodes until this log is closed. */
     void watchRoles(TestedSystem system, Environment environment) {
         roles = RoleWatch.start(system, environment, clock::nanos, directory.rolesFile());
     }
@@ -213,15 +213,15 @@ final class RunLog implements Aiming.Seen, AutoCloseable {
         return unsaved.in(recorder.history(), nodes);
     }
 
-    /** Ends the history and returns it. */
+    /** Closes the history and returns it. */
     History history() {
         detector.close();
         recorder.close();
         if (stalls.getCount() > 0) {
             note("the harness stalled for " + Amounts.duration(stalls.getSum()) + " ("
                     + Amounts.count(stalls.getCount(), "stall")
-                    + "; it was suspended, collected garbage or got no CPU),"
-                    + " which counts as a fault of all nodes");
+                    + " caused by suspension, garbage collection or CPU starvation);"
+                    + " checkers treat a stall as a fault on all nodes");
         }
         recorder.problem().ifPresent(this::note);
         return recorder.history();

@@ -266,8 +266,8 @@ public final class RunOptions {
                 !profile.equals(Profile.NIGHTLY.word()) || !targets.isEmpty() || faultInterval != null || keepQuorum;
         if (Aiming.WORD.equals(faults) && drawn) {
             throw new IllegalArgumentException(
-                    "--faults targeted chooses targets and times itself; leave --intensity, --targets,"
-                            + " --fault-interval and --keep-quorum out");
+                    "--faults targeted chooses its own targets and timing; omit --intensity, --targets,"
+                            + " --fault-interval and --keep-quorum");
         }
         return plan == null && (faults == null ? doing.usuallyAimed() && !drawn : faults.equals(Aiming.WORD));
     }

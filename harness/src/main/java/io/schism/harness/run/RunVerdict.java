@@ -69,7 +69,7 @@ final class RunVerdict {
                             ? "the run was stopped after "
                                     + Amounts.duration(progress.stoppedAfter().toNanos()) + " of "
                                     + Amounts.duration(timeLimit.toNanos())
-                            : "the run was stopped before the final reads were done");
+                            : "the run was stopped before the final reads completed");
         }
     }
 

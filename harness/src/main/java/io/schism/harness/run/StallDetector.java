@@ -6,9 +6,8 @@ import io.schism.nemesis.Polling;
 import java.time.Duration;
 
 /**
- * Detects stalls of this process: a thread reads the clock at short intervals and reports long gaps
- * between two readings.
- * This is the method of jHiccup. Thread-safe.
+ * Detects stalls of this process with the method of jHiccup: a thread reads the clock at short intervals and reports
+ * long gaps between readings. Thread-safe.
  *
  * @see io.schism.checkers.history.Stalls
  */

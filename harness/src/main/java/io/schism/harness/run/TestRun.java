@@ -1,5 +1,6 @@
 package io.schism.harness.run;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Budget;
 import io.schism.checkers.CheckResult;
 import io.schism.checkers.Checker;
@@ -148,7 +149,7 @@ public final class TestRun {
     private void brokeOff(Throwable failed, RunLog log, RunVerdict verdict) {
         String why = verdict.brokeOff(failed);
         narrator.accept(why);
-        log.note(why + "; what was recorded until then was checked");
+        log.note(why + "; the history up to that point was checked");
     }
 
     /**
@@ -179,12 +180,12 @@ public final class TestRun {
     }
 
     private void startCluster(Environment environment, RunDirectory directory) {
-        narrator.accept(
-                "starting " + configuration.nodes() + " nodes of " + system.name() + " (" + environment.name() + ")");
+        narrator.accept("starting " + system.name() + " on " + Amounts.count(configuration.nodes(), "node") + " ("
+                + environment.name() + ")");
         system.prepare(directory.path());
         environment.start(system);
         Node leader = Readiness.await(environment, system, configuration.readyTimeout());
-        narrator.accept(system.knowsLeader() ? "ready, led by " + leader : "ready");
+        narrator.accept(system.knowsLeader() ? "ready, leader is " + leader : "ready");
     }
 
     private void drive(
@@ -202,11 +203,11 @@ public final class TestRun {
                 @Nullable ReplicaWatch replicas = log.watch(system, environment)) {
             engine = driving;
             if (progress.stopped() || watchdog.threadDied()) {
-                driving.stop(); // stop() came before there was an engine
+                driving.stop(); // stop() was called before the engine existed
             }
             progress.follow(driving);
             environment.onLoss(() -> {
-                environment.lost().ifPresent(why -> narrator.accept("the cluster is lost: " + why));
+                environment.lost().ifPresent(why -> narrator.accept("lost contact with the cluster: " + why));
                 driving.stop();
             });
             narrator.accept("running " + workload.name() + " " + faults.words());
@@ -218,7 +219,7 @@ public final class TestRun {
             progress.enter(Phase.HEALING);
             nemesis.stop();
             verdict.faults(nemesis.summary(), planning.missing(nemesis.summary()));
-            nemesis.summary().leftOutInWords().forEach(left -> log.note("left out " + left));
+            nemesis.summary().leftOutInWords().forEach(left -> log.note("skipped " + left));
             if (environment.lost().isPresent() || watchdog.threadDied()) {
                 return;
             }
@@ -252,7 +253,7 @@ public final class TestRun {
                             environment, system, FaultPeriod.in(log.recorder().history()));
             String why = "the cluster did not recover: "
                     + message.lines().findFirst().orElse(message);
-            log.note(why + "; see its log under nodes/");
+            log.note(why + "; see the logs under nodes/");
             verdict.notRecovered(diagnosis.orElse(why));
             log.unsavedWrites(environment.nodes()).ifPresent(verdict::found);
         }
@@ -293,7 +294,7 @@ public final class TestRun {
         system.conclude().forEach(verdict::add);
         verdict.add(log.exposures());
         progress.enter(Phase.CHECKING);
-        narrator.accept("checking " + history.invocations() + " operations");
+        narrator.accept("checking " + Amounts.count(history.invocations(), "operation"));
         List<Checker> checkers =
                 workload.runCheckers(options, configuration.system().promise(configuration.settings()));
         Budget budget = Budget.ofDefaults().withTime(configuration.checkBudget());

@@ -84,7 +84,7 @@ class EarlyStopTest {
 
         process.getOutputStream().close();
 
-        assertEndsAsUnknown("thread saboteur of the harness died: the Java heap");
+        assertEndsAsUnknown("harness thread saboteur died: the Java heap");
     }
 
     private void start(String trouble) throws IOException {

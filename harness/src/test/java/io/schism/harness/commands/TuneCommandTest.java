@@ -109,7 +109,7 @@ class TuneCommandTest {
             value = {
                 "--system ratis --binary 3.5 | --binary needs --system etcd",
                 "--check heartbeat=1.5ms,election-timeout=1s | heartbeat must be whole milliseconds",
-                "--env ssh | --env ssh needs machines",
+                "--env ssh | --env ssh requires --hosts",
                 "--env ssh --hosts a,b,c --rtt 5ms | --rtt has no effect with --env ssh",
                 "--env docker | must be local or ssh",
                 "--budget 0s | --budget (0s) must be longer",

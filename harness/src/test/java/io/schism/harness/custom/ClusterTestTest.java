@@ -92,7 +92,7 @@ class ClusterTestTest {
     @Test
     void aFaultThatTheClusterCannotHaveIsNamedWithItsMend() {
         assertThatThrownBy(() -> test(new ToyStore(false)).faults("partition"))
-                .hasMessage("fault partition needs ToyStore to implement cut and heal and lost; see Cluster");
+                .hasMessage("fault partition requires ToyStore to implement cut(), heal() and lost(); see Cluster");
     }
 
     @Test

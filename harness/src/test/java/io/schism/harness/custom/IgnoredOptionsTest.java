@@ -16,7 +16,7 @@ class IgnoredOptionsTest {
     @CsvSource({
         "--env docker, would ignore --env docker",
         "'--env ssh --hosts a,b,c', would ignore --env ssh",
-        "--nodes 7, starts its 3 nodes itself and would ignore --nodes 7",
+        "--nodes 7, always starts 3 nodes of its own and would ignore --nodes 7",
         "--keep-data, would ignore --keep-data",
         "--binary ./other, would ignore ./other"
     })

@@ -16,7 +16,7 @@ class OwnSystemsTest {
     @TempDir
     Path classes;
 
-    /** A cluster that needs a class of a library. */
+    /** Compiles a cluster class that depends on a library class. */
     @BeforeEach
     void compile() throws IOException {
         Path source = Files.writeString(classes.resolve("MyStore.java"), """

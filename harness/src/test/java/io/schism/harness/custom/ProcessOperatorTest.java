@@ -95,9 +95,9 @@ class ProcessOperatorTest {
         ProcessSystem system = running(new Plain());
 
         assertThat(system.membership(environment).orElseThrow().refusal())
-                .contains("it needs Plain to implement members and changeMembers and roles; see ProcessCluster");
+                .contains("requires Plain to implement members(), changeMembers() and roles(); see ProcessCluster");
         assertThat(system.admin(environment).orElseThrow().refusal(Action.SNAPSHOT))
-                .contains("it needs Plain to implement takeSnapshot; see ProcessCluster");
+                .contains("requires Plain to implement takeSnapshot(); see ProcessCluster");
         assertThat(system.abilities()).doesNotContain(Replica.class);
     }
 
@@ -124,7 +124,7 @@ class ProcessOperatorTest {
 
         @Override
         protected List<String> command(ProcessNode node, List<ProcessNode> all) {
-            asked.add(node.name() + (node.joins() ? " joins" : " founds"));
+            asked.add(node.name() + (node.joins() ? " joins" : " bootstraps"));
             return List.of("true");
         }
 

@@ -74,7 +74,7 @@ class ClusterDiagramTest {
                             .as("broken shapes " + where)
                             .isZero();
                     assertThat(browser.ask(WRONG_IN_VIEW).asBoolean())
-                            .as("the wrong answer is in view " + where)
+                            .as("the violating call is in view " + where)
                             .isTrue();
                 }
             }
@@ -85,13 +85,13 @@ class ClusterDiagramTest {
             assertThat(text(browser, ".violation-call.offending")).contains("read → 1");
             assertThat(text(browser, ".violation-call:not(.offending)")).contains("write");
             assertThat(count(browser, ".role.stale"))
-                    .as("a leader that does not know")
+                    .as("stale leader")
                     .isPositive();
             assertThat(count(browser, ".partition line"))
-                    .as("a wall between n2 and n3")
+                    .as("partition between n2 and n3")
                     .isPositive();
             assertThat(count(browser, ".message")).as("messages between nodes").isEqualTo(2);
-            assertThat(count(browser, ".message.lost")).as("a lost one").isEqualTo(1);
+            assertThat(count(browser, ".message.lost")).as("dropped messages").isEqualTo(1);
         }
     }
 
@@ -160,7 +160,7 @@ class ClusterDiagramTest {
         return new RoleChange(node, millis * MILLI, millis * MILLI, role, term);
     }
 
-    /** A call of ten milliseconds. */
+    /** Adds a call that takes 10 ms. */
     private static void call(List<Operation> operations, int process, long millis, String f, long value) {
         operations.add(operation(operations, process, millis, Type.INVOKE, f, f.equals("write") ? value : null));
         operations.add(operation(operations, process, millis + 10, Type.OK, f, value));

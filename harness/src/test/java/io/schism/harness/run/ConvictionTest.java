@@ -74,7 +74,7 @@ class ConvictionTest {
                 return;
             }
         }
-        throw new AssertionError(MOST_RUNS + " runs passed; one at least must not");
+        throw new AssertionError("the seeded bug was not detected in " + MOST_RUNS + " runs");
     }
 
     /**

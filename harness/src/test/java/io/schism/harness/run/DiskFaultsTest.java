@@ -29,8 +29,7 @@ final class DiskFaultsTest {
     private static final int MOST_RUNS = 6;
     private static final String SICK = String.join(
             "\n",
-            // Faults that crash a node come last: while two nodes restart, no write succeeds and no fault can be
-            // verified.
+            // Crashing faults come last: while two nodes restart, writes fail and no fault can be verified.
             planned(4, "2000ms", "disk", "slow-fsync", ",'parameters':{'target':'leader'}"),
             planned(2, "5500ms", "disk", "hung"),
             planned(1, "9000ms", "disk", "read-only"),
@@ -94,7 +93,7 @@ final class DiskFaultsTest {
                 .timeLimit(Duration.ofSeconds(7));
         RunOutcome outcome = WholeRun.of(system.equals("etcd") ? options.program(binary) : options);
 
-        // Whether the history is valid depends on what the damage hit: etcd serves a snapshot with flipped bits.
+        // The verdict depends on which bytes were corrupted: etcd serves a snapshot with flipped bits.
         assertThat(part(outcome, "nemesis").verdict())
                 .as(part(outcome, "nemesis").reason())
                 .isEqualTo(Verdict.VALID);
@@ -132,7 +131,7 @@ final class DiskFaultsTest {
                 return;
             }
         }
-        throw new AssertionError(MOST_RUNS + " runs of etcd without syncs lost nothing; one must");
+        throw new AssertionError("no lost write was detected in " + MOST_RUNS + " runs of etcd without fsync");
     }
 
     private RunOptions sick(String system, String workload) throws Exception {

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Timeout(300)
 final class LimitFaultsTest {
-    /** The last two hit the same node at once. */
+    /** The last two faults overlap on one node. */
     private static final String PLAN = String.join(
             "\n",
             planned(1, "2000ms", "cpu-throttle", "one"),
@@ -53,7 +53,7 @@ final class LimitFaultsTest {
                 .timeLimit(Duration.ofSeconds(19))
                 .runs(folder));
 
-        // The kill comes while all nodes are frozen, so it may find nothing to do; then the run says so and is unknown.
+        // The kill is scheduled while all nodes are frozen and may be skipped, which makes the nemesis result unknown.
         assertThat(outcome.result().parts())
                 .filteredOn(part -> !part.checker().equals("nemesis"))
                 .isNotEmpty()

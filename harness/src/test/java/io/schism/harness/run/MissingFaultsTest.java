@@ -30,10 +30,10 @@ class MissingFaultsTest {
         RunOptions named = run().faults("kill,corrupt-file");
 
         assertThat(judged(named, Set.of("kill"), NOTHING_TO_DAMAGE).reason())
-                .startsWith("nemesis: corrupt-file never happened: there is no snapshot yet; ");
+                .startsWith("nemesis: corrupt-file was never injected: there is no snapshot yet; ");
         assertThat(judged(named, Set.of("kill", "corrupt-file")).verdict()).isEqualTo(Verdict.VALID);
         assertThat(judged(named, Set.of("kill")).reason())
-                .contains("corrupt-file never happened: the run was too short for it; give a longer --time-limit");
+                .contains("corrupt-file was never injected: the run was too short; increase --time-limit");
     }
 
     @Test
@@ -49,7 +49,7 @@ class MissingFaultsTest {
     void aRunInWhichNoFaultHappenedAtAllIsUnknown() {
         assertThat(judged(run(), Set.of(), new Missed("kill", "kill@one", false, "the run ended first"))
                         .reason())
-                .startsWith("nemesis: no fault happened: the run ended first; ");
+                .startsWith("nemesis: no fault was injected: the run ended first; ");
         assertThat(judged(run().faults("none"), Set.of()).verdict()).isEqualTo(Verdict.VALID);
     }
 
@@ -61,7 +61,7 @@ class MissingFaultsTest {
         RunOptions early = run().plan(plan);
 
         assertThat(judged(early, Set.of("kill")).reason())
-                .contains("kill@one is planned for 40s, after the end of the run; give a longer --time-limit");
+                .contains("kill@one is scheduled at 40s, after the end of the run; increase --time-limit");
         assertThat(judged(run().plan(plan).timeLimit(Duration.ofSeconds(50)), Set.of("kill"))
                         .verdict())
                 .isEqualTo(Verdict.VALID);

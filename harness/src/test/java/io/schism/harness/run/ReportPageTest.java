@@ -70,7 +70,7 @@ class ReportPageTest {
                 .isEqualTo("register on ratis");
         assertThat(count("[data-chart] .tick")).as("ticks of the charts").isGreaterThan(5);
         assertThat(count(".role.leader"))
-                .as("the node's log told that it leads, and the diagram shows it")
+                .as("leader intervals parsed from the node's log")
                 .isPositive();
     }
 
@@ -88,10 +88,10 @@ class ReportPageTest {
                             .as("width of " + where)
                             .isLessThanOrEqualTo(width);
                     assertThat(count(".timeline .marked, .timeline .failing"))
-                            .as("emphasised calls of " + where)
+                            .as("highlighted calls of " + where)
                             .isPositive();
                     assertThat(browser().ask(HIDDEN).asInt())
-                            .as("drawings of " + where + " that hide the emphasised call")
+                            .as("drawings of " + where + " that hide the highlighted call")
                             .isZero();
                 }
             }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Stalls of the harness, on a fake clock. */
+/** Tests the detection and recording of harness stalls with a fake clock. */
 class StallTest {
     private static final long SECOND = 1_000_000_000L;
 

@@ -105,7 +105,7 @@ class StoreRunTest {
                 return;
             }
         }
-        throw new AssertionError(MOST_RUNS + " runs passed; one at least must not");
+        throw new AssertionError("the seeded bug was not detected in " + MOST_RUNS + " runs");
     }
 
     private RunOptions store(String system) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests runs in which the harness itself fails. The failure is injected through the progress listener. */
 @Timeout(120)
 class TestRunTest {
-    private static final IllegalArgumentException FAILURE = new IllegalArgumentException("a mistake of ours");
+    private static final IllegalArgumentException FAILURE = new IllegalArgumentException("simulated harness bug");
 
     @TempDir
     Path runs;
@@ -29,7 +29,7 @@ class TestRunTest {
         assertThat(outcome.result().parts())
                 .filteredOn(part -> part.checker().equals("harness"))
                 .singleElement()
-                .satisfies(part -> assertThat(part.reason()).contains("the run was aborted", "a mistake of ours"));
+                .satisfies(part -> assertThat(part.reason()).contains("the run was aborted", "simulated harness bug"));
         assertThat(outcome.directory()).isDirectoryContaining("glob:**/verdict.json");
         assertThat(outcome.directory()).isDirectoryContaining("glob:**/history.jsonl");
     }

@@ -294,8 +294,8 @@ public final class Engine implements AutoCloseable {
         }
         int thread = planned.process() < 0 ? -1 : context.threadOf(planned.process());
         if (thread < 0 || !context.isFree(thread) || context.processOf(thread) != planned.process()) {
-            problem = "the generator wants " + planned.f() + " of process " + planned.process()
-                    + ", which is not free; it must take a free process of its context";
+            problem = "the generator assigned " + planned.f() + " to process " + planned.process()
+                    + ", which is not free; generators must choose a free process from the context";
             return 0;
         }
         generator = emit.rest();
@@ -334,14 +334,13 @@ public final class Engine implements AutoCloseable {
             call.abandoned = true;
             workers.abandon();
             long passed = (now - call.invocation.time()) / 1_000_000;
-            Outcome unknown =
-                    Outcome.info(ErrorKind.ABANDONED, "given up: the call had not returned after " + passed + " ms");
+            Outcome unknown = Outcome.info(ErrorKind.ABANDONED, "given up: no response after " + passed + " ms");
             complete(call, unknown, call::endWorker);
         }
         if (workers.stuck() > ABANDONED_LIMIT) {
             problem = workers.stuck()
                     + " client calls never returned, even after their clients were closed; the client of "
-                    + workload.name() + " ignores its deadline";
+                    + workload.name() + " ignores its timeout";
         }
     }
 
@@ -379,7 +378,7 @@ public final class Engine implements AutoCloseable {
         try {
             generator = generator.update(context, event);
         } catch (RuntimeException | StackOverflowError e) {
-            problem = "the generator failed on " + event.f() + " (" + event.index() + "): " + e;
+            problem = "the generator failed on operation " + event.index() + " (" + event.f() + "): " + e;
         }
     }
 

@@ -54,8 +54,7 @@ final class OperationFile implements Closeable {
             OperationJson.write(generator, operation);
             generator.flush();
         } catch (IllegalArgumentException e) {
-            // The workload used a value that a history cannot hold. Keep the line without it: the order of operations
-            // matters.
+            // The value cannot be serialized. Write the operation without it, so that the file keeps every index.
             problem =
                     "operation " + operation.index() + " (" + operation.f() + ") cannot be written: " + e.getMessage();
             generator = json.createGenerator(lines).setRootValueSeparator(null);

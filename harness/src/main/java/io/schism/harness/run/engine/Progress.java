@@ -1,7 +1,7 @@
 package io.schism.harness.run.engine;
 
 /**
- * The reads and writes of a run so far; bookkeeping such as watch polls is not counted. Immutable.
+ * The operation counts of a run so far, excluding bookkeeping such as watch polls. Immutable.
  *
  * @param nanos the time of this snapshot, in nanoseconds since the start of the run
  * @param ok operations that took effect

@@ -1,5 +1,6 @@
 package io.schism.harness.run.engine;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.history.ErrorKind;
 import io.schism.checkers.history.History;
 import io.schism.checkers.history.Operation;
@@ -160,8 +161,8 @@ public final class Recorder implements AutoCloseable {
         }
         synchronized (lock) {
             if (writer.isAlive() && problem == null) {
-                problem = "the history could not be written within " + CLOSE_MILLIS / 1_000
-                        + " s of its end; the file lacks the last " + (operations.size() - written) + " operations";
+                problem = "writing the history timed out after " + CLOSE_MILLIS / 1_000
+                        + " s; the file is missing the last " + Amounts.count(operations.size() - written, "operation");
             }
         }
     }
@@ -181,7 +182,7 @@ public final class Recorder implements AutoCloseable {
         } catch (IOException | InterruptedException | OutOfMemoryError e) {
             synchronized (lock) {
                 problem = "the history could not be written: " + e.getMessage()
-                        + "; it is in memory only from operation " + written + " on";
+                        + "; the file is incomplete from operation " + written + " onwards";
                 lock.notifyAll();
             }
         }

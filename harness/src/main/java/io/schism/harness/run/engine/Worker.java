@@ -128,10 +128,10 @@ final class Worker implements Runnable {
         try {
             client = call.process.client(workload, stores);
         } catch (Throwable thrown) {
-            return Outcome.refused(ErrorKind.NOT_SENT, "not-sent: no client could be opened: " + thrown);
+            return Outcome.refused(ErrorKind.NOT_SENT, "not-sent: cannot open a client: " + thrown);
         }
         if (client == null) {
-            return Outcome.refused(ErrorKind.NOT_SENT, "not-sent: the process was given up");
+            return Outcome.refused(ErrorKind.NOT_SENT, "not-sent: the client was already closed");
         }
         boolean readOnly = false;
         try {

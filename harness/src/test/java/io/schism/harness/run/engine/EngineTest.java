@@ -102,7 +102,7 @@ class EngineTest {
         // Given five processes: the first is refused at once, the others are slow
         ScriptedWorkload workload = new ScriptedWorkload(operation -> {
             if (operation.process() == 0) {
-                throw new StoreException(StoreException.Kind.NOT_SENT, "nobody listens", null);
+                throw new StoreException(StoreException.Kind.NOT_SENT, "connection refused", null);
             }
             LockSupport.parkNanos(1_000_000);
             return Outcome.ok(null);
@@ -298,7 +298,7 @@ class EngineTest {
         try {
             Thread.sleep(Duration.ofHours(1).toMillis());
         } catch (InterruptedException e) {
-            // The engine interrupts calls that it gave up on.
+            // The engine interrupts abandoned calls.
         }
         return Outcome.ok("late");
     }

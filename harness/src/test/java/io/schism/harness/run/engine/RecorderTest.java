@@ -109,8 +109,7 @@ class RecorderTest {
 
     @Test
     void losesAtMostTheLastInstantWhenKilled() throws Exception {
-        // On a busy machine the writing thread may have to wait for the CPU. A recorder that is too slow fails every
-        // time.
+        // Retry, because a busy machine may starve the writer thread. A slow recorder fails every attempt.
         long lost = Long.MAX_VALUE;
         for (int attempt = 0; attempt < 3 && lost > LOSS; attempt++) {
             lost = Math.min(lost, lostWhenKilled(directory.resolve("killed-" + attempt + ".jsonl")));
@@ -138,8 +137,7 @@ class RecorderTest {
                 last = line;
                 lines++;
                 if (lines == 500) {
-                    // Kill through the handle, because Process.destroyForcibly closes the pipe and loses the last
-                    // output.
+                    // Kill through the handle: Process.destroyForcibly closes the pipe and loses the last output.
                     victim.toHandle().destroyForcibly();
                 }
             }

@@ -57,7 +57,7 @@ class RoleWatchTest {
         tail.close();
 
         assertThat(times)
-                .as("the stamp where it can be right, else the nearest look")
+                .as("timestamps clamped to the polling interval")
                 .containsExactly(2 * SECOND, 4 * SECOND, SECOND);
     }
 }
