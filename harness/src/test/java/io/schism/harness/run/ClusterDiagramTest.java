@@ -84,9 +84,7 @@ class ClusterDiagramTest {
                             + " n3 served the read as leader of term 1 at 7.0 s.");
             assertThat(text(browser, ".violation-call.offending")).contains("read → 1");
             assertThat(text(browser, ".violation-call:not(.offending)")).contains("write");
-            assertThat(count(browser, ".role.stale"))
-                    .as("stale leader")
-                    .isPositive();
+            assertThat(count(browser, ".role.stale")).as("stale leader").isPositive();
             assertThat(count(browser, ".partition line"))
                     .as("partition between n2 and n3")
                     .isPositive();
