@@ -35,23 +35,23 @@ public final class EngineBenchmark {
     private EngineBenchmark() {}
 
     /**
-     * One measurement.
+     * The result of one measurement.
      *
-     * @param concurrency processes
-     * @param operations operations completed
-     * @param perSecond operations per second, until the last line was written
-     * @param medianMicros median latency, in microseconds
-     * @param p99Micros 99th percentile of the latency, in microseconds
-     * @param bytes size of the history file
+     * @param concurrency the number of processes
+     * @param operations the number of completed operations
+     * @param perSecond operations per second, including the time to flush the history
+     * @param medianMicros the p50 latency in microseconds
+     * @param p99Micros the p99 latency in microseconds
+     * @param bytes the size of the history file
      */
     public record Row(
             int concurrency, long operations, double perSecond, double medianMicros, double p99Micros, long bytes) {}
 
     /**
-     * Measures once.
+     * Runs the benchmark once.
      *
-     * @param directory where the history is written; its file is removed afterwards
-     * @throws IOException when the history cannot be written
+     * @param directory the directory for the temporary history file
+     * @throws IOException if the history cannot be written
      */
     public static Row run(int concurrency, Duration duration, Path directory) throws IOException {
         Path file = Files.createTempFile(directory, "engine-benchmark", ".jsonl");

@@ -33,11 +33,11 @@ public final class Etcdctl {
     }
 
     /**
-     * Measures for a minute.
+     * Runs the check, which takes a minute.
      *
      * @param load {@code s}, {@code m}, {@code l} or {@code xl}
      * @param output the file for etcdctl's output
-     * @return puts per second; empty when etcdctl is missing or printed something else
+     * @return puts per second; empty if etcdctl is missing or reports no throughput
      */
     public static OptionalLong putsPerSecond(List<InetSocketAddress> nodes, String load, Path output)
             throws IOException {

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * @param upper the upper bound of the median
  */
 public record RelativeSpeed(double lower, double median, double upper) {
-    /** Half the width of a 95 % interval of a normal distribution, in standard deviations. */
+    /** The z-score of a two-sided 95% confidence interval. */
     private static final double NORMAL = 1.96;
 
     static RelativeSpeed of(List<Double> one, List<Double> other) {

@@ -40,7 +40,7 @@ public final class SystemBenchmark implements AutoCloseable {
     /**
      * Starts a cluster.
      *
-     * @param directory where data, logs and histories go; must be empty
+     * @param directory an empty directory for data, logs and histories
      */
     public static SystemBenchmark start(TestedSystem system, int nodes, Path directory) {
         LocalEnvironment environment = LocalEnvironment.create(LocalLayout.of(nodes, directory));
@@ -55,17 +55,17 @@ public final class SystemBenchmark implements AutoCloseable {
         }
     }
 
-    /** The addresses of the nodes themselves, not of their proxies. */
+    /** Returns the nodes' direct addresses, which bypass the proxies. */
     public List<InetSocketAddress> addresses() {
         return environment.sites().stream().map(SystemBenchmark::straight).toList();
     }
 
     /**
-     * Measures with this number of processes.
+     * Measures all three drivers at one concurrency level.
      *
-     * @param slices how many slices each driver gets
+     * @param slices the number of slices per driver
      * @param slice the duration of a slice
-     * @param warmUp how long each driver warms up, including the time to connect
+     * @param warmUp the warm-up time per driver, including the time to connect
      */
     public Row measure(int processes, int slices, Duration slice, Duration warmUp) throws IOException {
         WorkloadOptions options = WorkloadOptions.builder()
@@ -153,12 +153,12 @@ public final class SystemBenchmark implements AutoCloseable {
     /**
      * The results at one concurrency level.
      *
-     * @param processes processes, each with its own connection
-     * @param harness the register workload as a run does it: driven by the engine, recorded, with the nodes watched
-     * @param bare the same calls through the same proxies, from threads that do nothing else
-     * @param straight the same calls without proxies between clients and nodes
-     * @param ofBare throughput of the harness relative to {@code bare}
-     * @param ofStraight throughput of the harness relative to {@code straight}
+     * @param processes the number of processes, each with its own connection
+     * @param harness the register workload as in a test run, with engine, history and node monitoring
+     * @param bare the same calls through the same proxies, without the harness
+     * @param straight the same calls without the harness and the client proxies
+     * @param ofBare the throughput of the harness relative to {@code bare}
+     * @param ofStraight the throughput of the harness relative to {@code straight}
      */
     public record Row(
             int processes,
@@ -172,10 +172,10 @@ public final class SystemBenchmark implements AutoCloseable {
      * The metrics of one driver.
      *
      * @param operations completed calls
-     * @param errors calls that ended with an error of the store
+     * @param errors failed calls
      * @param perSecond completed calls per second
      * @param p50Micros median latency, in microseconds
-     * @param p99Micros 99th percentile of the latency, in microseconds
+     * @param p99Micros p99 latency, in microseconds
      * @param processorMicros CPU time of this JVM per completed call, in microseconds: driver and proxies, not the nodes
      */
     public record Sample(

@@ -65,7 +65,7 @@ final class Tally {
                 processorNanos / 1e3 / Math.max(1, all));
     }
 
-    /** CPU time of this JVM: the driver and the proxies, not the nodes. */
+    /** Returns the CPU time of this JVM, which runs the driver and the proxies but not the nodes. */
     private static long processorTime() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime();
     }

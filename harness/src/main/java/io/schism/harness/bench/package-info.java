@@ -1,6 +1,6 @@
 /**
- * Measures throughput: {@link io.schism.harness.bench.SystemBenchmark} of systems, with and without the harness, {@link
- * io.schism.harness.bench.EngineBenchmark} of the engine alone.
+ * Throughput benchmarks. {@link io.schism.harness.bench.SystemBenchmark} measures a system with and without the
+ * harness; {@link io.schism.harness.bench.EngineBenchmark} measures the engine alone.
  */
 @NullMarked
 package io.schism.harness.bench;

@@ -1,5 +1,6 @@
 package io.schism.harness.timeouts;
 
+import io.schism.checkers.Amounts;
 import io.schism.checkers.Verdict;
 import io.schism.harness.simulation.Outages.Way;
 import java.time.Duration;
@@ -36,16 +37,15 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         List<String> wrong = new ArrayList<>();
         Duration roundTrip = conditions.roundTrip().plus(conditions.jitter());
         if (timeouts.election().compareTo(timeouts.heartbeat()) <= 0) {
-            wrong.add(
-                    "The election timeout (" + Timeouts.words(timeouts.election()) + ") is not above the heartbeat ("
-                            + Timeouts.words(timeouts.heartbeat())
-                            + "): followers replace a healthy leader between two heartbeats. Take a tenth of the timeout as heartbeat.");
+            wrong.add("The election timeout (" + Timeouts.words(timeouts.election()) + ") is not above the heartbeat ("
+                    + Timeouts.words(timeouts.heartbeat())
+                    + "): followers time out between heartbeats. Set the heartbeat to a tenth of the timeout.");
             return wrong;
         }
         if (timeouts.election().compareTo(roundTrip) <= 0) {
             wrong.add("The election timeout (" + Timeouts.words(timeouts.election())
                     + ") is not above the round trip ("
-                    + Timeouts.words(roundTrip) + "): votes arrive when the next election has begun. Use at least "
+                    + Timeouts.words(roundTrip) + "): elections time out before the votes arrive. Use at least "
                     + Timeouts.words(roundTrip.multipliedBy(4)) + ".");
             return wrong;
         }
@@ -77,7 +77,7 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
     public Judgement judge(Measurement measured, Forecast simulated) {
         List<String> wrong = new ArrayList<>();
         if (!simulated.works()) {
-            wrong.add("In the simulation, elections do not end: the election timeout is too near to the round trip.");
+            wrong.add("In the simulation, elections do not converge: the timeout is too close to the round trip.");
         }
 
         pauseProblem(measured, simulated).ifPresent(wrong::add);
@@ -107,8 +107,8 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         if (measured.lost().size() < FEWEST) {
             return new Judgement(
                     Verdict.UNKNOWN,
-                    List.of("Too few failovers were measured: "
-                            + measured.lost().size() + ", and " + FEWEST + " are needed; give a longer --budget."));
+                    List.of("Too few failovers were measured ("
+                            + measured.lost().size() + " of the required " + FEWEST + "); increase --budget."));
         }
         if (measured.consistency().verdict() != Verdict.VALID) {
             return new Judgement(
@@ -123,18 +123,18 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         if (pause.isZero()) {
             return Optional.empty();
         }
-        String name = "A leader pause of " + Timeouts.words(pause) + " causes an election";
+        String name = "A leader pause of " + Timeouts.words(pause);
         String mend = " Pauses up to " + Timeouts.words(simulated.riddenOut()) + " cause none (simulated).";
         if (measured.pausesWithElection() > 0) {
-            return Optional.of(name + ": it did in " + measured.pausesWithElection() + " of " + measured.pauses()
-                    + " cases."
+            return Optional.of(name + " caused an election in " + measured.pausesWithElection() + " of "
+                    + measured.pauses() + " trials."
                     + (simulated.riddenOut().compareTo(pause) < 0
                             ? mend
-                            : " The simulation expected none:" + " the machine adds pauses of its own."));
+                            : " The simulation predicts none, so the machine probably adds its own pauses."));
         }
         return simulated.riddenOut().compareTo(pause) < 0
-                ? Optional.of(name + " at times: it did in none of " + measured.pauses()
-                        + " cases, but does in the simulation." + mend)
+                ? Optional.of(name + " can cause an election in the simulation, although it caused none in "
+                        + Amounts.count(measured.pauses(), "trial") + "." + mend)
                 : Optional.empty();
     }
 
@@ -145,7 +145,7 @@ public record Check(Conditions conditions, Timeouts timeouts, Duration pause, Op
         }
         if ((conditions.lossIsSimulated() || conditions.diskIsSimulated())
                 && simulated.ninetieth().compareTo(limit) > 0) {
-            return Optional.of("With the loss and the disk that you gave, the p90 failover time is "
+            return Optional.of("With the requested packet loss and disk delay, the p90 failover time is "
                     + Timeouts.words(simulated.ninetieth()) + " (simulated); the limit is " + Timeouts.words(limit)
                     + ".");
         }

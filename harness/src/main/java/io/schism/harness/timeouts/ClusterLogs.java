@@ -50,7 +50,7 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
      */
     public record Election(long term, Cause cause, String source) {}
 
-    /** Identifies an election. The leader keeps apart the equal terms of different clusters. */
+    /** Identifies an election. The leader distinguishes equal terms of different clusters. */
     private record Term(String group, long number, String leader) {
         static Term of(LeaderChange change) {
             return new Term(change.group(), change.term(), change.leader());
@@ -107,7 +107,7 @@ public record ClusterLogs(int files, List<Duration> pauses, List<Election> elect
             change.previous().ifPresent(previous -> deposed.put(Term.of(change), previous));
         }
 
-        // A node that restarts reports the current leader, which uses up its start without excusing an election.
+        // A restarted node logs the current leader. That line consumes the start, so it explains no later election.
         Set<LeaderChange> afterStart = new HashSet<>();
         logs.stream()
                 .flatMap(LogParser::starts)

@@ -40,8 +40,8 @@ public record Comparison(Way way, Duration pause, Optional<Duration> longestOuta
     Row judge(String setting, Measurement measured) {
         List<String> unmet = new ArrayList<>();
         if (measured.pausesWithElection() > 0) {
-            unmet.add("A leader pause of " + Timeouts.words(pause) + " cost an election in "
-                    + measured.pausesWithElection() + " of " + measured.pauses() + " cases.");
+            unmet.add("A leader pause of " + Timeouts.words(pause) + " caused an election in "
+                    + measured.pausesWithElection() + " of " + measured.pauses() + " trials.");
         }
         longestOutage.flatMap(limit -> Check.longOutage(measured, limit)).ifPresent(unmet::add);
         return new Row(setting, measured, Check.judged(measured, unmet));

@@ -29,14 +29,14 @@ import java.util.TreeMap;
 /**
  * The system under test and its network and disk conditions.
  *
- * @param system {@code etcd}, {@code ratis}, or one of the user's own
+ * @param system {@code etcd}, {@code ratis}, or a plugin system
  * @param nodes the cluster size
  * @param roundTrip the round-trip time between nodes
  * @param jitter the mean additional round-trip time
- * @param loss share of packets lost between two nodes
+ * @param loss the fraction of packets lost between nodes
  * @param diskDelay the additional fsync latency
- * @param settings more settings of the system, as {@code --set} takes them
- * @param program the etcd to measure, as {@code --binary} takes it; empty for the one on the PATH
+ * @param settings additional system settings, from {@code --set}
+ * @param program the value of {@code --binary}; empty to use the etcd on the PATH
  * @param machines the remote hosts, if any; latency is then measured instead of imposed
  */
 public record Conditions(
@@ -53,7 +53,7 @@ public record Conditions(
     /**
      * Remote hosts that are reached over SSH.
      *
-     * @param hosts as the user's {@code ssh} knows them
+     * @param hosts the SSH destinations
      * @param sync the fsync latency of the slowest disk
      */
     public record Machines(List<String> hosts, Duration sync) {
@@ -68,18 +68,18 @@ public record Conditions(
     public Conditions {
         if (!system.equals("etcd") && !system.equals("ratis") && !own(system)) {
             throw new IllegalArgumentException(
-                    "--system (" + system + ") must be etcd or ratis, or one that --plugin brings");
+                    "--system (" + system + ") must be etcd, ratis or a system from --plugin");
         }
         if (nodes < 3 || nodes > 9) {
             throw new IllegalArgumentException("--nodes (" + nodes + ") must be 3 to 9");
         }
         if (!(loss >= 0 && loss < 0.5)) {
-            throw new IllegalArgumentException("--loss must be at least 0 % and below 50 %");
+            throw new IllegalArgumentException("--loss must be at least 0% and below 50%");
         }
         if (program.isPresent() && !system.equals("etcd")) {
             throw new IllegalArgumentException("--binary needs --system etcd");
         }
-        settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // in order, so that equal plans read the same
+        settings = Collections.unmodifiableMap(new TreeMap<>(settings)); // sorted, for a stable plan.txt
         for (String searched : List.of("heartbeat", "election-timeout", "pre-vote")) {
             if (!own(system) && settings.containsKey(searched)) {
                 throw new IllegalArgumentException("--set " + searched + " is not allowed: tune sets it");
@@ -95,7 +95,7 @@ public record Conditions(
     /**
      * Returns a copy with the network and disk latencies measured on these hosts.
      *
-     * @throws EnvironmentException when a machine refuses
+     * @throws EnvironmentException if a host cannot be used
      */
     public Conditions measuredOn(List<String> hosts) throws IOException {
         Path folder = ScratchFiles.folder("tune");
@@ -159,8 +159,8 @@ public record Conditions(
     /**
      * Returns the system's name and version, such as {@code etcd 3.5.16}.
      *
-     * @throws IllegalArgumentException when it refuses the setting, in one line
-     * @throws EnvironmentException when it is not on this machine
+     * @throws IllegalArgumentException if the system rejects the timeouts
+     * @throws EnvironmentException if the system is not installed
      */
     public String software(Timeouts timeouts) {
         Map<String, String> description = create(timeouts).description();
@@ -170,14 +170,14 @@ public record Conditions(
     /**
      * Creates the system with these settings. The user's settings take precedence.
      *
-     * @throws IllegalArgumentException when it refuses one, in one line
+     * @throws IllegalArgumentException if the system rejects a setting
      */
     public TestedSystem create(Map<String, String> timeouts) {
         Map<String, String> all = new HashMap<>(timeouts);
         if (system.equals("ratis")) {
-            // Linearizable reads of Ratis 3.3.0 can be old whatever the timeouts are, and would be held against them.
+            // Linearizable reads in Ratis 3.3.0 can be stale at any timeout, which would reject every setting.
             all.put("read", "logged");
-            // By default, a leader that steps down cannot run for ten seconds, so it could not succeed the next one.
+            // By default, a leader that steps down cannot campaign for ten seconds, which delays the next failover.
             all.put("step-down-wait", timeouts.getOrDefault("election-timeout", "0s"));
         }
         all.putAll(settings);
@@ -219,12 +219,12 @@ public record Conditions(
         return system.equals("ratis") ? Way.PAUSE : Way.KILL;
     }
 
-    /** Whether packets are only lost in the simulation. */
+    /** Returns whether packet loss is only simulated, because this machine cannot inject it. */
     public boolean lossIsSimulated() {
         return here().loss != loss;
     }
 
-    /** Whether disks are only slow in the simulation. */
+    /** Returns whether the disk delay is only simulated, because this machine cannot inject it. */
     public boolean diskIsSimulated() {
         return !here().diskDelay.equals(diskDelay);
     }
@@ -238,8 +238,8 @@ public record Conditions(
     /**
      * Returns the simulation model of this cluster, with pre-vote.
      *
-     * @param disk how long a write to the disk takes on average where the cluster was measured
-     * @throws IllegalArgumentException when the system refuses these timeouts, in one line
+     * @param disk the mean disk write latency of the measured cluster
+     * @throws IllegalArgumentException if the system rejects the timeouts
      */
     ClusterModel model(Timeouts timeouts, Duration disk) {
         ClusterModel model = system.equals("etcd")
@@ -269,7 +269,7 @@ public record Conditions(
                     DirectoryTree.remove(folder);
                 }
             } catch (IOException e) {
-                return false; // no folder for temporary files: then nothing can be mounted either
+                return false; // without a temporary directory, nothing can be mounted
             }
         }
     }

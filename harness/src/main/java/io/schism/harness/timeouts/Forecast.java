@@ -23,8 +23,8 @@ public record Forecast(Timeouts timeouts, Duration median, Duration ninetieth, D
      * Simulates one setting. Equal seeds give equal results.
      *
      * @param way the leader fault
-     * @param disk how long a write to the disk takes on average
-     * @throws IllegalArgumentException when the system refuses these timeouts, in one line
+     * @param disk the mean disk write latency
+     * @throws IllegalArgumentException if the system rejects the timeouts
      */
     public static Forecast of(Conditions conditions, Timeouts timeouts, Way way, Duration disk, long seed) {
         ClusterModel model = conditions.model(timeouts, disk);
@@ -33,7 +33,7 @@ public record Forecast(Timeouts timeouts, Duration median, Duration ninetieth, D
                 timeouts,
                 outages.served().median(),
                 outages.served().percentile(90),
-                // Idle clusters are the ones that notice a pause first, and are simulated much faster.
+                // An idle cluster detects a pause soonest, and is much faster to simulate.
                 LeaderPauses.riddenOut(model.withClients(false), PAUSES, seed),
                 outages.givenUp() < 0.01);
     }

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Many settings, simulated under the same conditions. Immutable. */
+/** The forecasts of all candidate settings under the same conditions. Immutable. */
 public record Grid(List<Forecast> settings) {
     private static final int[] STEPS = {50, 60, 80, 100, 120, 150, 200, 250, 300, 400};
     private static final Duration LONGEST = Duration.ofSeconds(50);

@@ -64,7 +64,7 @@ public final class LivingClients implements AutoCloseable {
      * The lease expirations per disruption. Immutable.
      *
      * @param granted the TTL that the server granted
-     * @param problem why it ended early, or empty
+     * @param problem the reason the measurement was aborted, if any
      */
     public record Found(Duration granted, Map<Trouble, Ended> all, Optional<String> problem) {
         public Found {
@@ -85,10 +85,10 @@ public final class LivingClients implements AutoCloseable {
     private volatile long over;
 
     /**
-     * Starts the cluster and waits until it serves.
+     * Starts the cluster and waits until it is ready.
      *
      * @param directory a new directory for the node logs
-     * @throws EnvironmentException when the cluster does not come up
+     * @throws EnvironmentException if the cluster does not start
      */
     public LivingClients(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
         cluster = new RealCluster(conditions, timeouts, directory, seed);
@@ -101,7 +101,7 @@ public final class LivingClients implements AutoCloseable {
     /**
      * Repeatedly exposes all clients to each {@link Trouble}.
      *
-     * @param session the timeout of their leases
+     * @param session the lease TTL
      * @param pause the length of client and leader pauses; zero for none
      * @param budget the time after which no new round starts
      */
@@ -131,7 +131,7 @@ public final class LivingClients implements AutoCloseable {
         Node leader = cluster.whole().node();
         over = Long.MAX_VALUE;
         long start = System.nanoTime();
-        // By then, each client is somewhere between two keep-alives.
+        // By this time, every client is at a random phase of its keep-alive interval.
         long begins = start + session.toNanos() * 2 / 3;
         long resumes = begins + (trouble == Trouble.CLIENT_PAUSES ? pause.toNanos() : 0);
         List<Future<Optional<Boolean>>> answers = new ArrayList<>();
@@ -162,7 +162,7 @@ public final class LivingClients implements AutoCloseable {
                 answer.get().ifPresent(ended::add);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new EnvironmentException("stopped", e);
+                throw new EnvironmentException("interrupted", e);
             } catch (ExecutionException e) {
                 throw new EnvironmentException("a client failed: " + e.getCause(), e);
             }
@@ -180,7 +180,7 @@ public final class LivingClients implements AutoCloseable {
             RealCluster.sleep(Duration.ofNanos(next - System.nanoTime()));
             long sent = System.nanoTime();
             if (sent >= pauses && lease == 0) {
-                return Optional.empty(); // too late for this trouble
+                return Optional.empty(); // no lease was granted before the disruption
             }
             if (sent >= pauses && sent < resumes) {
                 next = resumes;

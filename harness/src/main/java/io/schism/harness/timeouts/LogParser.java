@@ -70,13 +70,13 @@ final class LogParser {
     /**
      * A pause that a node logged when it resumed.
      *
-     * @param member the etcd member that paused; empty for Ratis, and if the file is not that of exactly one member
-     * @param electionTimeout the shortest election timeout when it happened, as far as the log shows
+     * @param member the etcd member that paused; empty for Ratis, or unless the file covers exactly one member
+     * @param electionTimeout the shortest election timeout at that time, as logged or assumed
      */
     record Pause(Duration length, Optional<Instant> end, Optional<String> member, Duration electionTimeout) {}
 
     /**
-     * A node learning who leads a term.
+     * A log line that names the leader of a term.
      *
      * @param source the file and line, as {@code FILE:LINE}
      */
@@ -159,13 +159,13 @@ final class LogParser {
         return true;
     }
 
-    /** Truncates to seconds as etcd 3.4 does in its Raft messages, or an election could appear to precede its trigger. */
+    /** Parses a trigger. Truncates to seconds like etcd 3.4's Raft log, so that no election precedes its trigger. */
     private static Optional<Trigger> trigger(String line) {
         return LogTimes.timestamp(line)
                 .map(time -> new Trigger(ratisGroup(line).orElse(ETCD), time.truncatedTo(ChronoUnit.SECONDS)));
     }
 
-    /** Returns the last group in the line, because the thread name before the message can be that of another. */
+    /** Returns the last group in the line, because the thread name before the message may contain another group. */
     private static Optional<String> ratisGroup(String line) {
         return line.contains("group-")
                 ? RATIS_GROUP

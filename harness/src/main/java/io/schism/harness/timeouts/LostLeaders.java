@@ -23,11 +23,11 @@ public final class LostLeaders implements AutoCloseable {
     private final RealCluster cluster;
 
     /**
-     * Starts the cluster and waits until it serves.
+     * Starts the cluster and waits until it is ready.
      *
      * @param directory a new directory for the node logs
-     * @throws IllegalArgumentException when the system refuses these timeouts, in one line
-     * @throws EnvironmentException when the cluster does not come up
+     * @throws IllegalArgumentException if the system rejects the timeouts
+     * @throws EnvironmentException if the cluster does not start
      */
     public LostLeaders(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
         this.timeouts = timeouts;
@@ -50,7 +50,7 @@ public final class LostLeaders implements AutoCloseable {
             RealCluster.Leader before = cluster.whole();
             if (!pause.isZero() && before.term() == 0) {
                 throw new EnvironmentException(
-                        "no log names a term, so elections cannot be seen; write roles(), or leave --pause out");
+                        "cannot detect elections, because no term is logged; implement roles() or omit --pause");
             }
             TrialLog.begin(directory, cluster.now());
             for (int i = 0; i < most && (System.nanoTime() < end || i == 0); i++) {
@@ -72,8 +72,8 @@ public final class LostLeaders implements AutoCloseable {
         } finally {
             close();
         }
-        if (Thread.currentThread().isInterrupted()) { // the log stays open, so that a search can go on from there
-            return Measurement.read(timeouts, directory).brokenOff("it was stopped");
+        if (Thread.currentThread().isInterrupted()) { // leave the log unfinished, so that a search can resume
+            return Measurement.read(timeouts, directory).brokenOff("interrupted");
         }
         TrialLog.end(directory, problem);
         return Measurement.read(timeouts, directory);

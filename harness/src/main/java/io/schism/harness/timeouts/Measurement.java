@@ -27,10 +27,10 @@ import java.util.function.Function;
  *
  * @param timeouts the setting
  * @param lost one entry for each failover
- * @param pauses how many pauses of the leader were provoked
+ * @param pauses the number of injected leader pauses
  * @param pausesWithElection the number of pauses that led to a new term
  * @param needless the number of elections without a fault
- * @param problem why it ended early, or empty
+ * @param problem the reason the measurement was aborted, if any
  * @param consistency the result of checking the client history
  */
 public record Measurement(

@@ -55,7 +55,7 @@ final class PacketLoss implements AutoCloseable {
      * Starts dropping packets.
      *
      * @param share the fraction of packets to drop in each direction
-     * @throws EnvironmentException when nftables is missing or refuses
+     * @throws EnvironmentException if nft is missing or rejects the rules
      */
     static PacketLoss start(List<Site> sites, double share) {
         String nft = SearchPath.findAnywhere("nft")
@@ -125,7 +125,7 @@ final class PacketLoss implements AutoCloseable {
         }
     }
 
-    /** Returns when the rules are gone. */
+    /** Removes the rules and waits until they are gone. */
     @Override
     public void close() {
         owner.destroy();

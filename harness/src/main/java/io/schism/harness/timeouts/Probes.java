@@ -28,7 +28,7 @@ final class Probes implements AutoCloseable {
 
     private static final long PATIENCE_MS = 2000;
 
-    /** Few enough that reads soon expose a stale leader, but enough that a lost write is not overwritten at once. */
+    /** The key count: small, so that reads soon expose a stale leader, yet lost writes are not overwritten at once. */
     private static final int KEYS = 20;
 
     private static final long BETWEEN_READS = 50_000_000;
@@ -46,9 +46,9 @@ final class Probes implements AutoCloseable {
     /**
      * Starts the probes.
      *
-     * @param clients opens a client of the workload {@code register} at a node
+     * @param clients opens a {@code register} client for a node
      * @param deadline the timeout of each write
-     * @param gap time between two writes to the cluster; longer when that takes too many threads
+     * @param gap the interval between writes to the cluster; extended if it needs too many threads
      * @param history records all operations; must be closed after the probes
      */
     Probes(Function<Node, Client> clients, Environment environment, Duration deadline, Duration gap, Recorder history) {
@@ -77,7 +77,7 @@ final class Probes implements AutoCloseable {
                 work.accept(client);
             } catch (IllegalStateException late) {
                 if (!over) {
-                    throw late; // else the history was closed while this call hung
+                    throw late; // expected only after close(), from a call that was blocked
                 }
             }
         });

@@ -72,11 +72,11 @@ final class RealCluster implements AutoCloseable {
     record Leader(Node node, long term) {}
 
     /**
-     * Starts the cluster and waits until it serves.
+     * Starts the cluster and waits until it is ready.
      *
      * @param directory a new directory for the node logs
-     * @throws IllegalArgumentException when the system refuses these timeouts, in one line
-     * @throws EnvironmentException when the cluster does not come up
+     * @throws IllegalArgumentException if the system rejects the timeouts
+     * @throws EnvironmentException if the cluster does not start
      */
     RealCluster(Conditions conditions, Timeouts timeouts, Path directory, long seed) {
         random = new SplittableRandom(seed);
@@ -99,7 +99,7 @@ final class RealCluster implements AutoCloseable {
             Readiness.await(environment, system, READY);
             if (!system.knowsLeader()) {
                 throw new EnvironmentException(
-                        "tune must know who leads; write roles() or leader() for " + system.name());
+                        "tune cannot identify the leader; implement roles() or leader() for " + system.name());
             }
             LinkImpairment delay = conditions.delay();
             if (!roundTrip.isZero() && conditions.machines().isEmpty()) {
@@ -128,7 +128,7 @@ final class RealCluster implements AutoCloseable {
             environment.close();
             if (interrupted) {
                 Thread.currentThread().interrupt();
-                throw new EnvironmentException("stopped before the cluster was up", e);
+                throw new EnvironmentException("interrupted while the cluster was starting", e);
             }
             throw e instanceof RuntimeException known
                     ? known
@@ -172,10 +172,10 @@ final class RealCluster implements AutoCloseable {
     /** Returns why the packet loss or disk delay could not be verified; empty if both took effect. */
     Optional<String> unproven() {
         if (loss.filter(packets -> packets.dropped() == 0).isPresent()) {
-            return Optional.of("no packet was lost in so short a time; give a longer --budget or more --loss");
+            return Optional.of("no packet was dropped; increase --budget or --loss");
         }
         return slowed.stream().anyMatch(disk -> disk.affected() == 0)
-                ? Optional.of("a disk that should have been slow was never written to")
+                ? Optional.of("the disk delay had no effect on at least one node")
                 : Optional.empty();
     }
 
@@ -191,7 +191,7 @@ final class RealCluster implements AutoCloseable {
         while (probes.served() == Long.MAX_VALUE) {
             if (System.nanoTime() - from > patience.toNanos()) {
                 throw new EnvironmentException(
-                        "no write succeeded within " + patience.toSeconds() + " s after the leader was lost");
+                        "no write succeeded within " + patience.toSeconds() + " s of the leader failure");
             }
             sleep(Duration.ofMillis(1));
         }
@@ -223,10 +223,10 @@ final class RealCluster implements AutoCloseable {
             case PARTITION -> {
                 List<Node> all = new ArrayList<>(environment.nodes());
                 all.add(Node.CLIENTS);
-                List<Link> own = links(all).stream()
+                List<Link> leaderLinks = links(all).stream()
                         .filter(link -> link.from().equals(leader) || link.to().equals(leader))
                         .toList();
-                yield environment.network().impose(new LinkImpairment.Drop(), own)::close;
+                yield environment.network().impose(new LinkImpairment.Drop(), leaderLinks)::close;
             }
         };
     }
@@ -298,14 +298,14 @@ final class RealCluster implements AutoCloseable {
 
     static void sleep(Duration time) {
         if (!Polling.sleep(time)) {
-            throw new EnvironmentException("stopped");
+            throw new EnvironmentException("interrupted");
         }
     }
 
     /** Stops the cluster and keeps its logs. Idempotent. */
     @Override
     public void close() {
-        boolean interrupted = Thread.interrupted(); // even after an interrupt, wait for the nodes to end
+        boolean interrupted = Thread.interrupted(); // even after an interrupt, wait for the nodes to exit
         try {
             probes.close();
             history.close();

@@ -9,10 +9,10 @@ import java.util.Optional;
  * The result of {@link Tuning}. Immutable.
  *
  * @param conditions the network and disk conditions
- * @param pause the longest pause of a leader that must cause no election
+ * @param pause the longest leader pause that must not cause an election
  * @param disk the mean disk latency fitted to the measured recovery time
  * @param grid all simulated settings
- * @param chosen the recommended setting as it was simulated; empty when no setting of the grid will do
+ * @param chosen the forecast of the recommended setting; empty if no setting qualifies
  * @param measured the measurements in order; the first was used to calibrate
  * @param rules the evaluated rules of thumb
  */

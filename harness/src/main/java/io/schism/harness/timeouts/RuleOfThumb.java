@@ -22,9 +22,9 @@ public record RuleOfThumb(String rule, String outcome) {
     private static final int ROUND_TRIPS = 10_000;
 
     /**
-     * Tests the rules.
+     * Evaluates each rule against the best setting.
      *
-     * @param chosen the best setting, simulated
+     * @param chosen the forecast of the best setting
      * @param pause the pause to tolerate
      * @param simulated simulates another setting
      * @param seed the seed for sampling round-trip times
@@ -35,11 +35,11 @@ public record RuleOfThumb(String rule, String outcome) {
         List<RuleOfThumb> rules = new ArrayList<>();
         String heartbeats = "Heartbeat of 0.5 to 1.5 round trips (etcd)";
         String trips = "Election timeout of ten round trips or more (etcd)";
-        String deviations = "Election timeout of the mean round trip and two deviations (Dynatune)";
+        String deviations = "Election timeout of the mean round trip plus two standard deviations (Dynatune)";
         Spread roundTrips = roundTrips(conditions, seed);
         long roundTrip = conditions.roundTrip().plus(conditions.jitter()).toMillis();
         if (roundTrip < 5) {
-            String untested = "Not tested: with a round trip below 5 ms it asks for heartbeats that are too short.";
+            String untested = "Not tested: below a round trip of 5 ms, the heartbeat interval would be too short.";
             rules.add(new RuleOfThumb(heartbeats, untested));
             rules.add(new RuleOfThumb(trips, untested));
             rules.add(new RuleOfThumb(deviations, untested));
@@ -58,7 +58,7 @@ public record RuleOfThumb(String rule, String outcome) {
         rules.add(
                 new RuleOfThumb("Election timeout of five heartbeats or more", judged(five, chosen, pause, simulated)));
         rules.add(new RuleOfThumb(
-                "Session timeout above two heartbeats and the slowest of 100 round trips",
+                "Session timeout above two heartbeats plus the p99 round trip",
                 session(conditions, best.heartbeat(), roundTrips.percentile(99), pause, seed)));
         return rules;
     }
@@ -78,11 +78,11 @@ public record RuleOfThumb(String rule, String outcome) {
         double ended = new SessionForecast(conditions, timeout, heartbeat).ended(pause, seed);
         String tried = Timeouts.words(Duration.ofMillis(timeout.toMillis() + 1));
         return ended == 0
-                ? "Holds: with " + tried + " no session ends."
+                ? "Holds: with " + tried + " no session expires."
                 : String.format(
                         Locale.ROOT,
-                        "Not enough: with %s, a client that pauses for %s loses its session in %.0f %% of cases. From %s on, with"
-                                + " three heartbeats in that time, it never does.",
+                        "Not enough: with %s, a client that pauses for %s loses its session in %.0f%% of trials."
+                                + " A timeout of %s or more, with three keep-alives per timeout, is safe.",
                         tried,
                         Timeouts.words(pause),
                         Math.max(1, 100 * ended),
@@ -102,16 +102,16 @@ public record RuleOfThumb(String rule, String outcome) {
         } catch (IllegalArgumentException refused) {
             return "Not applicable: " + refused.getMessage() + ".";
         }
-        String outage = tried + " stops writes for " + Timeouts.words(found.median());
+        String outage = tried + " fails over in " + Timeouts.words(found.median());
         if (!found.works()) {
-            return "Not enough: with " + tried + " elections do not end.";
+            return "Not enough: with " + tried + " elections do not converge.";
         }
         if (found.riddenOut().compareTo(pause) < 0) {
             return "Not enough: " + outage + ", but a pause of " + Timeouts.words(pause) + " causes an election.";
         }
         return found.median().toNanos() <= chosen.median().toNanos() * SAME
                 ? "Holds: " + outage + "."
-                : "Safe but slow: " + outage + ", " + chosen.timeouts() + " for " + Timeouts.words(chosen.median())
+                : "Safe but slow: " + outage + ", " + chosen.timeouts() + " in " + Timeouts.words(chosen.median())
                         + ".";
     }
 }

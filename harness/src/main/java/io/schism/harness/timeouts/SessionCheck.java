@@ -21,17 +21,16 @@ import java.util.Locale;
 public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration session, Duration pause) {
     public SessionCheck {
         if (!conditions.system().equals("etcd")) {
-            throw new IllegalArgumentException(
-                    "session-timeout needs --system etcd: Apache Ratis has no sessions that a client keeps alive");
+            throw new IllegalArgumentException("session-timeout needs --system etcd: Apache Ratis has no leases");
         }
     }
 
     /** Returns the problems that are evident without starting a cluster; empty if the timeout may work. */
     public List<String> wrongByItself() {
         if (session.toMillis() % 1000 != 0) {
-            return List.of("etcd counts leases in whole seconds: take " + Timeouts.words(wholeSeconds(session)) + ".");
+            return List.of("etcd lease TTLs are whole seconds; use " + Timeouts.words(wholeSeconds(session)) + ".");
         }
-        // etcd raises shorter leases to this (server.go: minTTL), so that they outlive an election.
+        // etcd raises shorter TTLs to this minimum (server.go: minTTL), so that leases outlive an election.
         Duration given = Grid.max(
                 session, wholeSeconds(timeouts.election().multipliedBy(3).dividedBy(2)));
         return pause.compareTo(given) < 0
@@ -47,7 +46,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
         for (Trouble trouble : Trouble.values()) {
             Ended ended = found.ended(trouble);
             if (ended.leases() > 0) {
-                wrong.add(trouble.words(pause) + " ended " + ended.leases() + " of "
+                wrong.add(trouble.words(pause) + " expired " + ended.leases() + " of "
                         + Amounts.count(ended.of(), "lease") + " although the client was alive."
                         + (trouble == Trouble.CLIENT_PAUSES ? " " + mend(seed) : ""));
             }
@@ -56,7 +55,7 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
         if (simulated > 0 && found.ended(Trouble.CLIENT_PAUSES).leases() == 0) {
             wrong.add(String.format(
                     Locale.ROOT,
-                    "A client pause of %s ends %.1f %% of leases (simulated): those whose last keep-alive was long ago. %s",
+                    "A client pause of %s expires %.1f%% of leases (simulated), if it starts just before a keep-alive. %s",
                     Timeouts.words(pause),
                     100 * simulated,
                     mend(seed)));
@@ -73,14 +72,13 @@ public record SessionCheck(Conditions conditions, Timeouts timeouts, Duration se
             if (found.ended(trouble).of() < Check.FEWEST) {
                 return new Judgement(
                         Verdict.UNKNOWN,
-                        List.of("There was no time to see what "
-                                + trouble.words(pause).toLowerCase(Locale.ROOT) + " does; give a longer --budget."));
+                        List.of(trouble.words(pause) + " was tested on too few leases; increase --budget."));
             }
         }
         return new Judgement(Verdict.VALID, List.of());
     }
 
-    /** The share of leases that a pause of their client ends, with the timeout that etcd granted. */
+    /** Returns the simulated fraction of leases that expire during a client pause, at the TTL that etcd granted. */
     public double simulated(LivingClients.Found found, long seed) {
         return SessionForecast.usual(conditions, Grid.max(session, found.granted()))
                 .ended(pause, seed);

@@ -54,7 +54,7 @@ public final class Spread {
     public Interval interval(int percent) {
         double share = percent / 100.0;
         int count = sorted.length;
-        double below = 0; // chance that at most i times lie below the true percentile
+        double below = 0; // probability that at most i samples are below the true percentile
         int low = -1;
         int high = -1;
         for (int i = 0; i <= count; i++) {
@@ -78,7 +78,7 @@ public final class Spread {
             if (low.isEmpty() || high.isEmpty()) {
                 return low.map(least -> "at least " + Timeouts.words(least))
                         .or(() -> high.map(most -> "at most " + Timeouts.words(most)))
-                        .orElse("not known");
+                        .orElse("unknown");
             }
             return Timeouts.words(low.get()) + " to " + Timeouts.words(high.get());
         }

@@ -6,11 +6,11 @@ import java.time.Duration;
 /**
  * A heartbeat interval and an election timeout.
  *
- * @param heartbeat time between two heartbeats of a leader
+ * @param heartbeat the leader's heartbeat interval
  * @param election the configured election timeout: a follower's minimum wait in etcd, its maximum in Apache Ratis
  */
 public record Timeouts(Duration heartbeat, Duration election) {
-    /** {@code 50 ms/500 ms}. */
+    /** Formats the setting as heartbeat/election timeout, such as {@code 50 ms/500 ms}. */
     @Override
     public String toString() {
         return words(heartbeat) + "/" + words(election);

@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * {@code trials.jsonl}: one line per completed leader fault, so that an interrupted search can resume.
+ * The contents of {@code trials.jsonl}, which has one line per leader fault so that an interrupted search can resume.
  *
  * @param begun when the cluster first became healthy, in nanoseconds since its start
  * @param over whether the measurement finished; false after an interruption
- * @param problem why it ended early, or empty
+ * @param problem the reason the measurement was aborted, if any
  */
 record TrialLog(long begun, List<Event> events, boolean over, Optional<String> problem) {
     private static final String NAME = "trials.jsonl";

@@ -61,23 +61,23 @@ public final class Tuning {
     /**
      * Runs the search.
      *
-     * @throws EnvironmentException when no cluster comes up
+     * @throws EnvironmentException if a cluster does not start, calibration fails, or the thread is interrupted
      */
     public Recommendation run() {
         Timeouts first = first();
         Measurement calibration = measure("calibrating with", first, pause, 0.3);
         if (calibration.isEmpty()) {
             throw new EnvironmentException("no failover could be measured at " + first + ": "
-                    + calibration.problem().orElse("the time was too short; give a longer --budget"));
+                    + calibration.problem().orElse("the time ran out; increase --budget"));
         }
         if (calibration.lost().size() < Check.FEWEST) {
             narrator.accept("only " + calibration.lost().size() + " of " + Check.FEWEST
-                    + " failovers were measured, so the simulation is poorly calibrated; give a longer --budget");
+                    + " failovers were measured, so the simulation is poorly calibrated; increase --budget");
         }
         Duration disk =
                 calibration.recovery().map(recovery -> disk(first, recovery)).orElse(conditions.sync());
         List<Timeouts> candidates = Grid.candidates(conditions, pause);
-        narrator.accept("simulating " + candidates.size() + " settings" + left());
+        narrator.accept("simulating " + Amounts.count(candidates.size(), "setting") + left());
         Grid grid = new Grid(candidates.parallelStream()
                 .filter(each -> !(calibration.broke() && each.equals(first))) // it violated linearizability
                 .flatMap(each -> taken(each, disk).stream())
@@ -102,7 +102,7 @@ public final class Tuning {
             chosen = safer.get();
             narrator.accept((found.broke()
                             ? "the cluster violated linearizability"
-                            : "a pause of " + Timeouts.words(pause) + " cost an election")
+                            : "a pause of " + Timeouts.words(pause) + " caused an election")
                     + "; continuing with " + chosen.timeouts());
             found = measure("confirming", chosen.timeouts(), pause, 0.6);
             good = good(found);
@@ -178,7 +178,7 @@ public final class Tuning {
             }
         }
         if (Thread.currentThread().isInterrupted()) {
-            throw new EnvironmentException("stopped; run the same command to resume (" + folder + ")");
+            throw new EnvironmentException("interrupted; run the same command to resume (" + folder + ")");
         }
         measured.add(found);
         return found;

@@ -77,7 +77,7 @@ class SimulateCommandTest {
             value = {
                 "--fault | 2s kill n9 | there is no n9",
                 "--fault | kill leader | must look like",
-                "--fault | 2s partition others from others | others than whom",
+                "--fault | 2s partition others from others | is only valid opposite named nodes",
                 "--fault | 2x kill leader | is not a duration",
                 "--loss | much | must be a percentage",
                 "--loss | 100% | must be at least 0 and below 1",

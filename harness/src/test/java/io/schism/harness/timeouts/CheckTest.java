@@ -64,8 +64,8 @@ class CheckTest {
 
         assertThat(judgement.verdict()).isEqualTo(Verdict.INVALID);
         assertThat(judgement.findings())
-                .containsExactly(
-                        "A leader pause of 2 s causes an election: it did in 5 of 5 cases. Pauses up to 900 ms cause none (simulated).");
+                .containsExactly("A leader pause of 2 s caused an election in 5 of 5 trials."
+                        + " Pauses up to 900 ms cause none (simulated).");
     }
 
     @Test

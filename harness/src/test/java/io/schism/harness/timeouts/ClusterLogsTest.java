@@ -147,7 +147,7 @@ class ClusterLogsTest {
         assertThat(causes(
                         at("10:00", "newRaft a1 [peers: [], term: 7]"),
                         at("10:02", "raft.node: a1 elected leader b2 at term 8"),
-                        at("10:05", "raft.node: a1 failover b2 at term 9"),
+                        at("10:05", "raft.node: a1 lost leader b2 at term 9"),
                         at("10:05", "raft.node: a1 elected leader a1 at term 9")))
                 .containsExactly(Cause.START, Cause.UNEXPLAINED);
     }

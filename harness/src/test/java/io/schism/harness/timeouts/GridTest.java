@@ -99,7 +99,7 @@ class GridTest {
 
         // Then
         assertThat(outcomes.get(0)).startsWith("Holds");
-        assertThat(outcomes.get(1)).startsWith("Safe but slow: 100 ms/1 s stops writes for 1.25 s");
+        assertThat(outcomes.get(1)).startsWith("Safe but slow: 100 ms/1 s fails over in 1.25 s");
         assertThat(RuleOfThumb.test(CONDITIONS, RIGHT, PAUSE, GridTest::byTimeout, 1)
                         .get(1)
                         .outcome())
@@ -111,7 +111,7 @@ class GridTest {
     void tellsThatTheRuleForSessionsForgetsPauses() {
         assertThat(sessionRule(PAUSE))
                 .startsWith(
-                        "Not enough: with 91 ms, a client that pauses for 300 ms loses its session in 100 % of cases");
+                        "Not enough: with 91 ms, a client that pauses for 300 ms loses its session in 100% of trials");
         assertThat(sessionRule(Duration.ZERO)).startsWith("Holds");
     }
 
@@ -120,7 +120,7 @@ class GridTest {
         return rules.get(rules.size() - 1).outcome();
     }
 
-    /** A world where outage and patience depend on the election timeout alone. */
+    /** Returns a forecast in which failover time and tolerated pause depend only on the election timeout. */
     private static Forecast byTimeout(Timeouts timeouts) {
         Duration election = timeouts.election();
         return new Forecast(

@@ -44,7 +44,7 @@ class SessionCheckTest {
 
     @Test
     void simulatesHowOftenAPauseEndsASession() {
-        // The last keep-alive was up to a third of the timeout ago, so this pause is too long for half of them.
+        // The last keep-alive is up to a third of the TTL old, so this pause expires half of the leases.
         assertThat(check(6, 5).simulated(found(0, 40), 1)).isBetween(0.45, 0.55);
         assertThat(check(6, 3).simulated(found(0, 40), 1)).isZero();
         assertThat(check(6, 7).simulated(found(0, 40), 1)).isEqualTo(1);
@@ -70,7 +70,7 @@ class SessionCheckTest {
     void losesRealLeasesToAPauseThatIsTooLongAndNoneToALostLeader(@TempDir Path directory) {
         Needs.etcd();
         try (LivingClients clients = new LivingClients(CONDITIONS, USUAL, directory, 1)) {
-            // When each client stands still for longer than its lease lasts, and then only the leader is lost
+            // When the clients pause for longer than the TTL, and then only the leader fails
             Ended paused = counted(clients, 2, Duration.ofSeconds(4), Trouble.CLIENT_PAUSES);
             Ended healthy = counted(clients, 20, Duration.ZERO, Trouble.LEADER_LOST);
 
@@ -80,7 +80,7 @@ class SessionCheckTest {
         }
     }
 
-    /** Repeated until some client had its lease in time, however slow the machine is. */
+    /** Repeats the measurement until a client obtains its lease before the disruption, even on a slow machine. */
     private static Ended counted(LivingClients clients, int session, Duration pause, Trouble trouble) {
         while (true) {
             Found found = clients.measure(Way.KILL, Duration.ofSeconds(session), pause, Duration.ofMillis(1));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class SpreadTest {
     @Test
     void boundsTheMedianOfTwentyTimesByTheSixthAndTheFifteenth() {
-        // The tables of the sign test say so: 95 % for 20 values.
+        // Ranks from the sign test table for 20 samples at 95% confidence.
         assertThat(upTo(20).interval(50)).hasToString("6 ms to 15 ms");
     }
 

@@ -42,7 +42,7 @@ class TrialLogTest {
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
     void goesOnWithWhatWasMeasuredBefore() throws IOException {
-        // Given a search that has measured for as long as it may
+        // Given a search that has spent its budget
         Duration budget = Duration.ofHours(1);
         Path before = Files.createDirectory(folder.resolve("1-100-1000"));
         for (int i = 1; i <= 6; i++) {
@@ -54,7 +54,7 @@ class TrialLogTest {
         Recommendation found =
                 new Tuning(CONDITIONS, Duration.ofMillis(100), Way.KILL, budget, folder, 1, told::add).run();
 
-        // Then nothing is measured anew
+        // Then no new measurement starts
         assertThat(found.measured()).singleElement().satisfies(first -> {
             assertThat(first.timeouts()).isEqualTo(FIRST);
             assertThat(first.lost()).hasSize(6);

@@ -42,7 +42,7 @@ record ElectionForecast(
         StringBuilder text = new StringBuilder(conditions).append("\n\n");
         Times served = outages.served();
         if (outages.givenUp() > 0.5) {
-            return text.append("These timeouts do not work: in ")
+            return text.append("These timeouts do not work. In ")
                     .append(percent(outages.givenUp()))
                     .append(" of ")
                     .append(Amounts.count(trials, "trial"))
@@ -50,26 +50,26 @@ record ElectionForecast(
                     .append(
                             nodes == 2
                                     ? "One of two nodes is not a quorum.\n"
-                                    : "The election timeout must be well above a round trip and a write to the disk together.\n")
+                                    : "The election timeout must be well above the round-trip time plus the disk latency.\n")
                     .toString();
         }
-        text.append("When the leader is lost, writes stop for ")
+        text.append("Failover time after a leader failure: p50 ")
                 .append(SimulateCommand.time(served.median()))
-                .append(" (median). One time in ten it takes ")
+                .append(", p90 ")
                 .append(SimulateCommand.time(served.percentile(90)))
-                .append(" or more, one time in a hundred ")
+                .append(", p99 ")
                 .append(SimulateCommand.time(served.percentile(99)))
-                .append(" or more.\n");
+                .append(".\n");
         text.append(
                 riddenOut.isZero()
-                        ? "Even short pauses of the leader cost an election.\n"
-                        : "Pauses of the leader up to " + SimulateCommand.time(riddenOut) + " cause no election.\n");
+                        ? "Even short leader pauses cause an election.\n"
+                        : "Leader pauses of up to " + SimulateCommand.time(riddenOut) + " cause no election.\n");
         if (pause != null) {
             text.append("A pause of ")
                     .append(SimulateCommand.time(pause))
                     .append(" causes an election in ")
                     .append(percent(elections))
-                    .append(" of cases.\n");
+                    .append(" of trials.\n");
         }
         if (outages.severalRounds() >= 0.05) {
             text.append(percent(outages.severalRounds())).append(" of the elections need more than one candidate.\n");
@@ -105,6 +105,6 @@ record ElectionForecast(
     }
 
     private static String percent(double share) {
-        return String.format(Locale.ROOT, share > 0 && share < 0.01 ? "%.1f %%" : "%.0f %%", share * 100);
+        return String.format(Locale.ROOT, share > 0 && share < 0.01 ? "%.1f%%" : "%.0f%%", share * 100);
     }
 }

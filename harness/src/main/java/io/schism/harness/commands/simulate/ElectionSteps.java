@@ -61,7 +61,9 @@ final class ElectionSteps {
         simulation.run(end.minus(simulation.time()));
     }
 
-    /** Runs a cluster that has just been started. */
+    /**
+     * Simulates a newly started cluster until the limit or, if it is null, five election timeouts after the last fault.
+     */
     static ElectionSteps of(ClusterModel model, long seed, List<ScriptedFault> script, @Nullable Duration limit) {
         return new ElectionSteps(model, seed, script, limit);
     }
@@ -198,7 +200,7 @@ final class ElectionSteps {
             if (step == null || role == null) {
                 continue;
             }
-            long term = step.kind() == Step.Kind.ASKS ? current.term() : step.term(); // who only asks stays in its term
+            long term = step.kind() == Step.Kind.ASKS ? current.term() : step.term(); // pre-vote keeps the term
             if (role != current.role() || term != current.term()) {
                 spans.add(new Span(current.from(), current.from(), line.nanos, current.role(), current.term()));
                 current = new Span(line.nanos, line.nanos, end.toNanos(), role, term);

@@ -43,7 +43,7 @@ record ScriptedFault(
         CUT_ONE_WAY
     }
 
-    /** Reads faults, in order of time. */
+    /** Parses faults and sorts them by start time. */
     static List<ScriptedFault> parse(List<String> texts, int nodes) {
         return texts.stream()
                 .map(text -> parse(text, nodes))
@@ -68,15 +68,16 @@ record ScriptedFault(
                 verb != null ? "" : written.group(6),
                 written.group(7) == null ? null : time(text, written.group(7)));
         if (fault.who.equals("others") && (verb != null || fault.others.equals("others"))) {
-            throw new UsageException("--fault (" + text + "): others than whom? Name the nodes");
+            throw new UsageException(
+                    "--fault (" + text + "): 'others' is only valid opposite named nodes in a partition");
         }
         for (String side : List.of(fault.who, fault.others)) {
             for (String name : side.isEmpty() || side.equals("leader") || side.equals("others")
                     ? new String[0]
                     : side.split(",")) {
                 if (IntStream.rangeClosed(1, nodes).noneMatch(node -> name.equals("n" + node))) {
-                    throw new UsageException("--fault (" + text + "): there is no " + name + "; the nodes are n1 to n"
-                            + nodes + ", leader and others");
+                    throw new UsageException("--fault (" + text + "): there is no " + name
+                            + "; valid targets are n1 to n" + nodes + ", leader and others");
                 }
             }
         }
@@ -150,13 +151,13 @@ record ScriptedFault(
         /** Describes the fault, such as {@code n1 killed}. */
         String words() {
             if (who.isEmpty() || (!fault.others.isEmpty() && others.isEmpty())) {
-                return "nothing happens: there is no leader";
+                return "skipped, because there is no leader";
             }
             return switch (fault.kind) {
                 case KILL -> names(who) + " killed";
                 case PAUSE -> names(who) + " paused";
-                case CUT -> names(who) + " cut off from " + names(others);
-                case CUT_ONE_WAY -> "messages from " + names(who) + " to " + names(others) + " lost";
+                case CUT -> names(who) + " partitioned from " + names(others);
+                case CUT_ONE_WAY -> "messages from " + names(who) + " to " + names(others) + " dropped";
             };
         }
 

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
             "A fault consists of a time, an action, a target and a duration:",
             "  --fault '2s kill leader for 3s'         --fault '2s partition leader from others for 5s'",
             "  --fault '2s pause n2 for 400ms'         --fault '2s partition n1,n2 to n3' (one-way)",
-            "The result is simulated, not measured. docs/how-to/simulate-elections.md says how accurate it is."
+            "The result is simulated, not measured. docs/how-to/simulate-elections.md describes its accuracy."
         })
 public final class SimulateCommand extends Subcommand {
     /** The Raft implementation to simulate. */
@@ -125,7 +125,7 @@ public final class SimulateCommand extends Subcommand {
         boolean watched = steps || !faults.isEmpty() || page != null;
         if (watched && pause != null) {
             throw new UsageException(
-                    "--pause cannot be used with --steps, --fault and --page; write --fault '2s pause leader for "
+                    "--pause cannot be used with --steps, --fault or --page; use --fault '2s pause leader for "
                             + pause.toMillis() + "ms'");
         }
         if (!watched && timeLimit != null) {
@@ -152,7 +152,7 @@ public final class SimulateCommand extends Subcommand {
     private ClusterModel model() {
         if (system == Elections.PAPER && heartbeat != null) {
             throw new UsageException(
-                    "--heartbeat cannot be used with --system paper: it is half of the --election-timeout");
+                    "--heartbeat cannot be used with --system paper: the interval is always half of --election-timeout");
         }
         double mostlyMore = jitter.toNanos() / 2.0;
         Delay oneWay = Delay.atLeast(roundTrip.dividedBy(2), Duration.ofNanos((long) mostlyMore));
@@ -191,7 +191,8 @@ public final class SimulateCommand extends Subcommand {
     private static Path writable(Path file) {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null || !Files.isWritable(directory) || Files.isDirectory(file)) {
-            throw new UsageException("--page (" + file + ") cannot be written; give a file in an existing directory");
+            throw new UsageException(
+                    "--page (" + file + ") cannot be written; specify a file in an existing directory");
         }
         return file;
     }
@@ -210,7 +211,7 @@ public final class SimulateCommand extends Subcommand {
                 };
         return "Simulated, not measured: " + name + ", " + nodes + " nodes, " + waits + ", round trip "
                 + time(roundTrip) + (jitter.isZero() ? "" : " and " + time(jitter) + " of jitter")
-                + (share(loss) == 0 ? "" : ", " + loss.replaceFirst("%$", "") + " % loss") + ", disk write "
+                + (share(loss) == 0 ? "" : ", " + loss.replaceFirst("%$", "") + "% loss") + ", disk write "
                 + time(diskDelay) + ", seed " + seed + ".";
     }
 

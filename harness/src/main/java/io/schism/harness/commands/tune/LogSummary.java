@@ -28,7 +28,8 @@ record LogSummary(ClusterLogs logs) {
      */
     static LogSummary read(Path path, PrintWriter out) {
         if (!Files.isReadable(path)) {
-            throw new UsageException("--from-logs (" + path + ") cannot be read; give a file, a pipe or a directory");
+            throw new UsageException(
+                    "--from-logs (" + path + ") cannot be read; specify a file, a pipe or a directory");
         }
         ClusterLogs logs;
         try {

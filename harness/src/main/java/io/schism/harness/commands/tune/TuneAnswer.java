@@ -37,7 +37,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     /** Configuration lines that the user can copy. */
     record Flags(String name, String text) {}
 
-    /** A measured setting in the table of the page. */
+    /** A table row for one measured setting. */
     record Row(
             String timeouts,
             boolean chosen,
@@ -62,16 +62,16 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     static String sentence(Measurement measured, String software) {
         Spread outages = measured.outages();
         int lost = outages.count();
-        String text = "With " + measured.timeouts() + " and pre-vote, losing the leader stops writes for about "
+        String text = "With " + measured.timeouts() + " and pre-vote, failover takes about "
                 + Timeouts.words(outages.median())
                 + (lost < TEN
-                        ? " (" + Timeouts.words(outages.longest()) + " at most)"
+                        ? " (max " + Timeouts.words(outages.longest()) + ")"
                         : " (p90 " + Timeouts.words(outages.percentile(90)) + ")")
-                + ". Measured on " + (lost < TEN ? "only " : "") + Amounts.count(lost, "failover") + " of "
-                + software + ".";
+                + ". Measured on " + (lost < TEN ? "only " : "") + Amounts.count(lost, "failover") + " of " + software
+                + ".";
         if (measured.needless() > 0) {
-            text += " " + Amounts.count(measured.needless(), "more election")
-                    + " came without a fault: a machine was too busy for the timeout, or a node came back late.";
+            text += " " + Amounts.count(measured.needless(), "spurious election")
+                    + " occurred without a fault: a machine was overloaded, or a node rejoined late.";
         }
         return text;
     }
@@ -79,7 +79,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     /**
      * Summarizes the effect of leader pauses; empty if none was tested.
      *
-     * @param simulated the same setting, simulated
+     * @param simulated the forecast for the same setting
      */
     static Optional<String> pauses(Measurement measured, Duration pause, Forecast simulated) {
         if (measured.pauses() == 0) {
@@ -89,8 +89,8 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         return Optional.of(
                 measured.pausesWithElection() > 0
                         ? tried + "an election in " + measured.pausesWithElection() + " of " + measured.pauses()
-                                + " cases."
-                        : tried + "no election in " + Amounts.count(measured.pauses(), "case")
+                                + " trials."
+                        : tried + "no election in " + Amounts.count(measured.pauses(), "trial")
                                 + "; in the simulation, pauses up to " + Timeouts.words(simulated.riddenOut())
                                 + " cause none.");
     }
@@ -107,7 +107,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
         }
         int operations =
                 all.stream().mapToInt(each -> each.consistency().operations()).sum();
-        String text = Amounts.count(operations) + " writes and reads of clients were checked: ";
+        String text = "Checked " + Amounts.count(operations, "client operation") + ": ";
         return all.stream()
                 .filter(each -> each.consistency().verdict() != Verdict.VALID)
                 .findFirst()
@@ -118,19 +118,19 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     /** Summarizes the recommendation in a few sentences. */
     String answer() {
         if (found.chosen().isEmpty()) {
-            return "No setting up to the longest that was simulated tolerates pauses of "
-                    + Timeouts.words(found.pause()) + " plus a 10% margin under these conditions.";
+            return "No simulated setting tolerates pauses of " + Timeouts.words(found.pause())
+                    + " plus a 10% margin under these conditions.";
         }
         Forecast chosen = found.chosen().get();
         Optional<Measurement> confirmation = found.confirmation();
         if (confirmation.isEmpty()) {
-            return "With " + chosen.timeouts() + " and pre-vote, losing the leader would stop writes for about "
+            return "With " + chosen.timeouts() + " and pre-vote, failover would take about "
                     + Timeouts.words(chosen.median())
-                    + ". That is only simulated: there was no time to confirm it; give a longer --budget.";
+                    + ". This is only simulated, because the time ran out; increase --budget.";
         }
         Measurement measured = confirmation.get();
         if (measured.broke()) {
-            return judged(List.of(measured)) + " Nothing that is safer was found in time.";
+            return judged(List.of(measured)) + " No safer setting was confirmed within the budget.";
         }
         List<String> sentences = new ArrayList<>();
         sentences.add(sentence(measured, software));
@@ -139,7 +139,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 .ifPresent(problem ->
                         sentences.add("This is not confirmed, because the measurement was aborted: " + problem + "."));
         if (measured.lost().size() < Check.FEWEST) {
-            sentences.add("That is too little to confirm it; give a longer --budget.");
+            sentences.add("The sample is too small to confirm the setting; increase --budget.");
         }
         if (chosen.timeouts().equals(found.conditions().usual())) {
             sentences.add("This is the default.");
@@ -153,8 +153,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     }
 
     private String comparison(String name, Measurement other) {
-        String text =
-                name + " stops writes for " + Timeouts.words(other.outages().median());
+        String text = name + " fails over in " + Timeouts.words(other.outages().median());
         if (other.broke()) {
             return text + ", but the cluster violated linearizability.";
         }
@@ -218,7 +217,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                     row.pauses(),
                     row.simulated(),
                     row.isDefault() ? "  <- the default" : "",
-                    row.rejected() ? "  <- OUT" : row.chosen() ? "  <- chosen" : ""));
+                    row.rejected() ? "  <- REJECTED" : row.chosen() ? "  <- chosen" : ""));
         }
         if (!found.rules().isEmpty()) {
             text.append("\nrules of thumb under these conditions (simulated)\n");
@@ -240,11 +239,11 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 + (given.jitter().isZero() ? "" : " and " + Timeouts.words(given.jitter()) + " of jitter")
                 + (given.loss() == 0
                         ? ""
-                        : String.format(Locale.ROOT, ", %.2f %% loss", given.loss() * 100)
+                        : String.format(Locale.ROOT, ", %.2f%% loss", given.loss() * 100)
                                 + (given.lossIsSimulated() ? " (only simulated)" : ""))
                 + (given.diskDelay().isZero()
                         ? ""
-                        : ", a disk slower by " + Timeouts.words(given.diskDelay())
+                        : ", extra fsync latency " + Timeouts.words(given.diskDelay())
                                 + (given.diskIsSimulated() ? " (only simulated)" : ""))
                 + ". " + Amounts.count(found.grid().settings().size(), "setting") + " simulated, calibrated with "
                 + Amounts.count(found.measured().get(0).lost().size(), "failover") + ". "
@@ -283,7 +282,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 outages.interval(90).toString(),
                 simulated
                         .map(each -> Timeouts.words(each.median()) + ", " + Timeouts.words(each.ninetieth()))
-                        .orElse("not tried"),
+                        .orElse("not simulated"),
                 time(measured, LostLeader::noticed),
                 time(measured, LostLeader::elected),
                 measured.pauses() == 0 ? "not tested" : measured.pausesWithElection() + " of " + measured.pauses(),
@@ -291,7 +290,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
     }
 
     private static String time(Measurement measured, Function<LostLeader, Optional<Duration>> time) {
-        return measured.median(time).map(Timeouts::words).orElse("not known");
+        return measured.median(time).map(Timeouts::words).orElse("unknown");
     }
 
     String json() {
@@ -348,7 +347,7 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 switch (way) {
                     case KILL -> "The leader was killed.";
                     case PARTITION -> "The leader was isolated from all nodes and clients.";
-                    case PAUSE -> "The leader's process was stopped.";
+                    case PAUSE -> "The leader's process was paused.";
                 };
         Model model = new Model(
                 verdict.word(),
@@ -357,8 +356,8 @@ record TuneAnswer(Recommendation found, Way way, String software, String machine
                 answer(),
                 conditions(),
                 how
-                        + " Writes were sent through every node all the time; an outage ends with the first success of a write sent after"
-                        + " the loss. The first row was used to calibrate the simulation.",
+                        + " Clients wrote continuously through every node. A failover ends when the first write sent after"
+                        + " the fault succeeds. The first row was used to calibrate the simulation.",
                 Timeouts.words(found.pause()),
                 flags(),
                 rows(),

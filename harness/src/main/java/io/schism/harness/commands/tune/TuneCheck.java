@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, String machine) {
     private static final int MOST = 60;
 
-    /** One setting of this software, measured and simulated. */
+    /** The measurement and the forecast of one setting. */
     record Seen(String software, Measurement measured, Forecast simulated) {}
 
-    /** Returns the exit code. */
+    /** Runs the check and returns the exit code. */
     int run(PrintWriter progress, PrintWriter out, boolean json) {
         List<String> wrong = check.wrongByItself();
         if (!wrong.isEmpty()) {
@@ -92,12 +92,12 @@ record TuneCheck(Check check, Way way, Duration budget, long seed, Path folder, 
                         ? check.timeouts()
                                 + (demands
                                         ? " meets the requirements."
-                                        : " works: the cluster recovered from each loss of its leader.")
+                                        : " works: the cluster recovered from every leader failure.")
                         : String.join("\n         ", judgement.findings())));
         if (seen != null && !seen.measured.isEmpty()) {
             lines.add(TuneAnswer.sentence(seen.measured, seen.software));
             if (seen.measured.pausesWithElection() == 0
-                    && seen.simulated.riddenOut().compareTo(check.pause()) >= 0) { // else a finding says it
+                    && seen.simulated.riddenOut().compareTo(check.pause()) >= 0) { // otherwise already a finding
                 TuneAnswer.pauses(seen.measured, check.pause(), seen.simulated).ifPresent(lines::add);
             }
             if (!seen.measured.broke()) {

@@ -54,10 +54,10 @@ import picocli.CommandLine.Option;
             "  ./schism tune --system etcd --rtt 20ms --pause 500ms",
             "  ./schism tune --check heartbeat=100ms,election-timeout=1s --rtt 40ms --pause 500ms --max-outage 5s",
             "  ./schism tune --check session-timeout=5s --pause 3s --budget 90s",
-            "Exit codes: 0 the setting is good, 1 it is not, 2 it could not be measured. See docs/how-to/tune-timeouts.md."
+            "Exit codes: 0 valid setting, 1 invalid setting, 2 unknown. See docs/how-to/tune-timeouts.md."
         })
 public final class TuneCommand extends Subcommand {
-    /** The last file that a search writes. */
+    /** The result file. A search writes it last, so it marks the search as finished. */
     static final String RESULT = "tune.json";
 
     private static final DateTimeFormatter FOLDER = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss");
@@ -65,7 +65,7 @@ public final class TuneCommand extends Subcommand {
     private static final Duration USUAL_PAUSE = Duration.ofMillis(500);
     /** The default of {@code raft.server.close.threshold}. */
     private static final Duration RATIS_CLOSE_THRESHOLD = Duration.ofSeconds(60);
-    /** The defaults of etcd. */
+    /** etcd's default timeouts. */
     private static final Timeouts USUAL = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1));
 
     @Option(
@@ -191,7 +191,7 @@ public final class TuneCommand extends Subcommand {
             throw new UsageException("--budget (0s) must be longer than zero, such as 4m");
         }
         if (logs != null && pause != null) {
-            throw new UsageException("--pause and --from-logs are mutually exclusive; leave one out");
+            throw new UsageException("--pause and --from-logs are mutually exclusive; omit one");
         }
         Conditions conditions = conditions();
         Path folder = runs.resolve("tune")
@@ -203,8 +203,7 @@ public final class TuneCommand extends Subcommand {
         Duration demanded = ridden == null ? Duration.ZERO : ridden;
         if (conditions.own()) {
             if (check != null) {
-                throw new UsageException(
-                        "--check knows the settings of etcd and ratis only; use --set or --try for " + system);
+                throw new UsageException("--check supports only etcd and ratis; use --set or --try for " + system);
             }
             if (objection.isPresent()) {
                 return refuse(Verdict.UNKNOWN, objection.get(), out);
@@ -219,11 +218,11 @@ public final class TuneCommand extends Subcommand {
         }
         if (tried != null) {
             throw new UsageException(
-                    "--try is for your own system; for " + system + ", leave it out to search, or use --check");
+                    "--try needs a system from --plugin; for " + system + ", omit it to search, or use --check");
         }
         if (check == null) {
             if (longestOutage != null) {
-                throw new UsageException("--max-outage needs --check; without it the shortest outage is looked for");
+                throw new UsageException("--max-outage needs --check; a search always minimizes the failover time");
             }
             Duration harmless = ridden == null ? USUAL_PAUSE : ridden;
             Optional<String> intolerable = intolerable(conditions, harmless, chosenWay, log);
@@ -237,21 +236,20 @@ public final class TuneCommand extends Subcommand {
                     conditions, conditions.software(conditions.usual()), harmless, chosenWay, budget, seed);
             return tune(plan, folder, json ? err : out, out);
         }
-        Asked asked = asked(check);
-        if (asked.session().isPresent()) {
+        Asked argument = asked(check);
+        if (argument.session().isPresent()) {
             if (longestOutage != null) {
-                throw new UsageException(
-                        "--max-outage cannot be used with session-timeout; check them one after the other");
+                throw new UsageException("--max-outage cannot be used with session-timeout; run two separate checks");
             }
             SessionCheck leases =
-                    session(conditions, asked.timeouts(), asked.session().get(), demanded);
+                    session(conditions, argument.timeouts(), argument.session().get(), demanded);
             if (objection.isPresent() && leases.wrongByItself().isEmpty()) {
                 return refuse(Verdict.UNKNOWN, objection.get(), out);
             }
             return new TuneSessionCheck(leases, chosenWay, budget, seed, folder, aboutMachines(conditions))
                     .run(json ? err : out, out, json);
         }
-        Check outages = new Check(conditions, asked.timeouts(), demanded, Optional.ofNullable(longestOutage));
+        Check outages = new Check(conditions, argument.timeouts(), demanded, Optional.ofNullable(longestOutage));
         if (objection.isPresent() && outages.wrongByItself().isEmpty()) {
             // A measurement could not approve the setting, but the simulation can still reject it.
             return outages.simulatedPauseProblem(chosenWay, seed)
@@ -268,14 +266,14 @@ public final class TuneCommand extends Subcommand {
         }
         for (String imposed : List.of("--rtt", "--jitter", "--loss", "--disk-delay")) {
             if (environment.equals("ssh") && spec.commandLine().getParseResult().hasMatchedOption(imposed)) {
-                throw new UsageException(imposed
-                        + " has no effect with --env ssh (your machines are measured as they are); leave it out");
+                throw new UsageException(
+                        imposed + " has no effect with --env ssh (the hosts' real latencies are used); omit it");
             }
         }
         try {
             int count = nodes != null ? nodes : Math.max(3, hosts.size());
             RunConfiguration.checkHosts(environment, hosts, count);
-            Conditions asked = new Conditions(
+            Conditions requested = new Conditions(
                     system,
                     count,
                     roundTrip,
@@ -286,9 +284,9 @@ public final class TuneCommand extends Subcommand {
                     Optional.ofNullable(program),
                     Optional.empty());
             if (!settings.isEmpty()) {
-                var unused = asked.create(Map.of()); // refuses what it does not know
+                var unused = requested.create(Map.of()); // rejects unknown settings
             }
-            return hosts.isEmpty() ? asked : asked.measuredOn(hosts);
+            return hosts.isEmpty() ? requested : requested.measuredOn(hosts);
         } catch (IllegalArgumentException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
@@ -304,7 +302,7 @@ public final class TuneCommand extends Subcommand {
 
     private int tune(TunePlan plan, Path fresh, PrintWriter progress, PrintWriter out) throws IOException {
         Optional<Path> interrupted = plan.unfinished(runs.resolve("tune"));
-        interrupted.ifPresent(before -> progress.println("continuing " + before + "; delete it to start again"));
+        interrupted.ifPresent(before -> progress.println("resuming " + before + "; delete it to start again"));
         Path folder = interrupted.orElse(fresh);
         String machine = aboutMachines(plan.conditions());
         plan.keep(folder);
@@ -330,8 +328,8 @@ public final class TuneCommand extends Subcommand {
                 ? busy()
                 : String.format(
                         Locale.ROOT,
-                        "Nothing was imposed on %s. Measured there before the nodes started: a round trip takes %.2f ms on average between the"
-                                + " slowest pair, and a sync %.2f ms on the slowest disk.",
+                        "Measured on %s before the nodes started: mean round trip %.2f ms (slowest pair), fsync"
+                                + " %.2f ms (slowest disk). No latency was added.",
                         conditions.place(),
                         TuneJson.millis(conditions.roundTrip().plus(conditions.jitter())),
                         TuneJson.millis(conditions.sync()));
@@ -345,8 +343,8 @@ public final class TuneCommand extends Subcommand {
                 ? ""
                 : String.format(
                         Locale.ROOT,
-                        "This machine was busy before it began (load %.0f on %s): outages can be longer than on a quiet one, and"
-                                + " shorter pauses can cause elections.",
+                        "This machine was already busy (load %.0f on %s), so failovers may take longer and"
+                                + " shorter pauses may cause elections.",
                         load,
                         Amounts.count(processors, "processor"));
     }
@@ -383,7 +381,7 @@ public final class TuneCommand extends Subcommand {
      */
     record Asked(Timeouts timeouts, Optional<Duration> session) {}
 
-    /** Reads {@code heartbeat=100ms,election-timeout=1s} or {@code session-timeout=5s}, or all three. */
+    /** Parses {@code heartbeat=100ms,election-timeout=1s} or {@code session-timeout=5s}, or all three. */
     static Asked asked(String text) {
         Map<String, Duration> values = new LinkedHashMap<>();
         for (String part : text.split(",")) {
@@ -410,7 +408,7 @@ public final class TuneCommand extends Subcommand {
     }
 
     private static UsageException unreadable(String text) {
-        return new UsageException("--check (" + text
-                + ") cannot be read; write it as heartbeat=100ms,election-timeout=1s or as session-timeout=5s");
+        return new UsageException(
+                "--check (" + text + ") must look like heartbeat=100ms,election-timeout=1s or session-timeout=5s");
     }
 }

@@ -34,13 +34,13 @@ record TuneComparison(
         }
         if (conditions.lossIsSimulated() || conditions.diskIsSimulated()) {
             throw new UsageException(
-                    "--loss needs root and nft, and --disk-delay needs FUSE; leave out what this machine lacks");
+                    "--loss needs root and nft, and --disk-delay needs FUSE; omit the option that this machine does not support");
         }
         if (tried == null) {
             return Map.of(conditions.system(), conditions);
         }
         if (!tried.matches("[^=,]+=[^=,]+(,[^=,]+)*")) {
-            throw new UsageException("--try (" + tried + ") cannot be read; write it as election-ms=500,1000,2000");
+            throw new UsageException("--try (" + tried + ") must look like election-ms=500,1000,2000");
         }
         String[] sides = tried.split("=", 2);
         Map<String, Conditions> settings = new LinkedHashMap<>();
@@ -56,7 +56,7 @@ record TuneComparison(
         return settings;
     }
 
-    /** Returns the exit code. */
+    /** Runs the comparison and returns the exit code. */
     int run(PrintWriter progress, PrintWriter out, boolean json) {
         Duration each = budget.dividedBy(settings.size());
         List<Row> rows = new ArrayList<>();
@@ -81,12 +81,11 @@ record TuneComparison(
         List<String> lines = new ArrayList<>();
         lines.add("\n" + Comparison.verdict(rows) + "  "
                 + Comparison.best(rows)
-                        .map(best -> "With " + best.setting() + ", losing the leader stops writes for about "
-                                + outage(best, 50) + ".")
+                        .map(best -> "With " + best.setting() + ", failover takes about " + outage(best, 50) + ".")
                         .orElse("No setting can be recommended.")
                 + "\n");
         lines.add(Columns.aligned(
-                List.of("setting", "verdict", "failovers", "median outage", "longest", "pauses with election"),
+                List.of("setting", "verdict", "failovers", "p50", "max", "pauses with election"),
                 rows,
                 List.of(
                         Row::setting,
@@ -95,17 +94,17 @@ record TuneComparison(
                         row -> outage(row, 50),
                         row -> outage(row, 100),
                         row -> row.measured().pauses() == 0
-                                ? "not tried"
+                                ? "not tested"
                                 : row.measured().pausesWithElection() + " of "
                                         + row.measured().pauses())));
         for (Row row : rows) {
             row.judgement().findings().forEach(finding -> lines.add(row.setting() + ": " + finding));
             if (row.measured().needless() > 0) {
-                lines.add(row.setting() + ": " + Amounts.count(row.measured().needless(), "more election")
-                        + " came without a fault.");
+                lines.add(row.setting() + ": " + Amounts.count(row.measured().needless(), "spurious election")
+                        + " occurred without a fault.");
             }
         }
-        lines.add("Outages are those that your client sees, with its own timeout. Nothing was simulated.");
+        lines.add("Failover times are measured through your client and include its timeouts. Nothing was simulated.");
         lines.add(machine);
         return String.join("\n", lines).stripTrailing();
     }

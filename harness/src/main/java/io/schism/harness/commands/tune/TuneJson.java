@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Measured and simulated settings as JSON; times in milliseconds. */
+/** Converts measured and simulated settings to JSON. Times are in milliseconds. */
 final class TuneJson {
     private TuneJson() {}
 

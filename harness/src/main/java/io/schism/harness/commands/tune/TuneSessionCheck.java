@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param machine a note about the test machine, or empty
  */
 record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed, Path folder, String machine) {
-    /** Returns the exit code. */
+    /** Runs the check and returns the exit code. */
     int run(PrintWriter progress, PrintWriter out, boolean json) {
         List<String> wrong = check.wrongByItself();
         if (!wrong.isEmpty()) {
@@ -59,7 +59,7 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
                 Trouble.of(check.pause()).forEach(trouble -> out.println(sentence(trouble, found)));
                 if (found.granted().compareTo(check.session()) > 0) {
                     out.println("etcd granted " + Timeouts.words(found.granted())
-                            + " instead: no lease may be shorter than one and a half election timeouts.");
+                            + " instead: the minimum TTL is 1.5 election timeouts.");
                 }
                 if (!machine.isEmpty()) {
                     out.println(machine);
@@ -75,10 +75,10 @@ record TuneSessionCheck(SessionCheck check, Way way, Duration budget, long seed,
         if (ended.of() == 0) {
             return trouble.words(check.pause()) + " was not tested.";
         }
-        String text =
-                trouble.words(check.pause()) + " ended " + ended.leases() + " of " + Amounts.count(ended.of(), "lease");
+        String text = trouble.words(check.pause()) + " expired " + ended.leases() + " of "
+                + Amounts.count(ended.of(), "lease");
         return trouble == Trouble.CLIENT_PAUSES
-                ? text + String.format(Locale.ROOT, " (simulated: %.0f %%).", 100 * check.simulated(found, seed))
+                ? text + String.format(Locale.ROOT, " (simulated: %.0f%%).", 100 * check.simulated(found, seed))
                 : text + ".";
     }
 

@@ -30,10 +30,10 @@ class TuneAnswerTest {
         String text = answer("etcd").text();
 
         assertThat(text)
-                .startsWith(
-                        "With 50 ms/500 ms and pre-vote, losing the leader stops writes for about 700 ms (p90 700 ms). Measured on 40 failovers of the system 1.2.3. A leader pause of 400 ms caused no"
-                                + " election in 40 cases; in the simulation, pauses up to 450 ms cause none. The default, 100 ms/1 s, stops"
-                                + " writes for 1.3 s. 20 ms/200 ms stops writes for 300 ms, but the cluster violated linearizability.");
+                .startsWith("With 50 ms/500 ms and pre-vote, failover takes about 700 ms (p90 700 ms). Measured on 40"
+                        + " failovers of the system 1.2.3. A leader pause of 400 ms caused no election in 40 trials; in the"
+                        + " simulation, pauses up to 450 ms cause none. The default, 100 ms/1 s, fails over in 1.3 s."
+                        + " 20 ms/200 ms fails over in 300 ms, but the cluster violated linearizability.");
     }
 
     @Test
@@ -61,9 +61,8 @@ class TuneAnswerTest {
     @Test
     void saysWhenAFewLostLeadersAreAllThereWere() {
         assertThat(TuneAnswer.sentence(measured(CHOSEN, 3, 700, 0, 0), "etcd 3.5.16"))
-                .isEqualTo(
-                        "With 50 ms/500 ms and pre-vote, losing the leader stops writes for about 700 ms (700 ms at most)."
-                                + " Measured on only 3 failovers of etcd 3.5.16.");
+                .isEqualTo("With 50 ms/500 ms and pre-vote, failover takes about 700 ms (max 700 ms)."
+                        + " Measured on only 3 failovers of etcd 3.5.16.");
     }
 
     @Test
@@ -78,7 +77,7 @@ class TuneAnswerTest {
         String broken =
                 "20 ms/200 ms is rejected: the cluster violated linearizability: read 3 on key 1 cannot be explained.";
 
-        assertThat(answer("etcd").text()).contains(broken, "<- OUT");
+        assertThat(answer("etcd").text()).contains(broken, "<- REJECTED");
         assertThat(answer("etcd").page()).contains(broken, ">rejected</strong>");
     }
 
@@ -96,7 +95,7 @@ class TuneAnswerTest {
 
         assertThat(hasty.verdict()).isEqualTo(Verdict.UNKNOWN);
         assertThat(new TuneAnswer(hasty, Way.KILL, "the system 1.2.3", "").answer())
-                .contains("That is too little to confirm it; give a longer --budget.");
+                .contains("The sample is too small to confirm the setting; increase --budget.");
     }
 
     @Test
@@ -128,7 +127,7 @@ class TuneAnswerTest {
         assertThat(new TuneCheck(check, Way.KILL, Duration.ofMinutes(1), 1, Path.of("runs"), "")
                         .text(check.judge(seen.measured(), seen.simulated()), seen))
                 .startsWith("VALID  50 ms/500 ms meets the requirements.")
-                .contains("A leader pause of 400 ms caused no election in 20 cases; in the simulation, pauses up to"
+                .contains("A leader pause of 400 ms caused no election in 20 trials; in the simulation, pauses up to"
                         + " 450 ms cause none.");
     }
 
@@ -154,7 +153,7 @@ class TuneAnswerTest {
 
     private static Measurement measured(Timeouts timeouts, int lost, int outage, int pauses, int elections) {
         LostLeader each = new LostLeader(Duration.ofMillis(outage), Optional.empty(), Optional.empty());
-        // Twenty milliseconds are too little here.
+        // The fastest setting violates linearizability.
         Consistency seen = timeouts.equals(HASTY)
                 ? new Consistency(Verdict.INVALID, "read 3 on key 1 cannot be explained", 100)
                 : new Consistency(Verdict.VALID, "all is explained", 1000);
