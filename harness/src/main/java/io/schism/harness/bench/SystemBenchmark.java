@@ -176,7 +176,7 @@ public final class SystemBenchmark implements AutoCloseable {
      * @param perSecond completed calls per second
      * @param p50Micros median latency, in microseconds
      * @param p99Micros p99 latency, in microseconds
-     * @param processorMicros CPU time of this JVM per completed call, in microseconds: driver and proxies, not the nodes
+     * @param processorMicros the CPU time of driver and proxies per completed call, in microseconds
      */
     public record Sample(
             long operations,

@@ -47,8 +47,8 @@ public record Grid(List<Forecast> settings) {
     }
 
     /**
-     * Returns the longest pause for which a search can recommend a setting, if the given pause exceeds it. Simulates only
-     * the longest election timeout, and only for a pause that needs it.
+     * Returns the longest pause for which a search can recommend a setting, if the given pause exceeds it. Simulates
+     * only the longest election timeout, and only for a pause that needs it.
      */
     public static Optional<Duration> exceededPauseLimit(Conditions conditions, Duration pause, Way way, long seed) {
         return candidates(conditions, pause).stream()

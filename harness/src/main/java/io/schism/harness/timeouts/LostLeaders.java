@@ -15,7 +15,7 @@ import java.util.function.IntConsumer;
  * Not thread-safe.
  */
 public final class LostLeaders implements AutoCloseable {
-    /** How long the failed leader stays down after the failover, so that it misses some writes. */
+    /** The time that the failed leader stays down after the failover, so that it misses some writes. */
     private static final Duration WITHOUT_IT = Duration.ofMillis(300);
 
     private final Timeouts timeouts;

@@ -36,7 +36,7 @@ class MachinesRunTest {
         Needs.etcd();
         try (TestMachines machines = new TestMachines(folder, 3)) {
             assertThat(schism(machines, "tune --check heartbeat=50ms,election-timeout=500ms --budget 10s"))
-                    .contains("losing the leader stops writes for", "Nothing was imposed on m1, m2, m3");
+                    .contains("failover takes about", "Measured on m1, m2, m3 before the nodes started");
         }
     }
 

@@ -91,7 +91,7 @@ class ClusterLogsTest {
         assertThat(pauses.pauses()).containsExactly(Duration.ofMillis(1350), Duration.ofMillis(120));
     }
 
-    /** The logs are those of real three-node clusters whose leader was stalled for 3 s, reduced to the relevant lines. */
+    /** Uses excerpts from the logs of real three-node clusters whose leader was stalled for 3 s. */
     @ParameterizedTest
     @CsvSource({"etcd-3.6-slow-fsync, 3", "etcd-3.4-slow-fsync, 3", "ratis-3.3-paused-leader, 1"})
     void attributesRealElectionsToTheirPauses(String run, int stalls) throws IOException {
